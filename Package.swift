@@ -113,6 +113,7 @@ let fuzzers: [Target] = isFuzzing ? [
     fuzzer("Parser", checks: ["Base", "HTTP"]),
     fuzzer("Response", checks: ["Base", "HTTP"]),
     fuzzer("Percent", checks: ["Base", "HTTP"]),
+    fuzzer("Traces", checks: ["Base", "Observability"]),
     fuzzer("Records", checks: ["Base", "Document", "Model", "Storage"]),
     fuzzer("Import", checks: ["Base", "Document", "Compression", "Importing"]),
     fuzzer("Filter", checks: ["Base", "Document", "Model", "Replication", "Transactions", "Items"]),
@@ -200,6 +201,9 @@ let package = Package(
         .target(
             name: "HTTPServer", dependencies: ["Base", "HTTP", "Reactor"], swiftSettings: edgeSettings),
         .target(name: "HTTPClient", dependencies: ["Base", "HTTP", "Reactor", "CCurl"], swiftSettings: edgeSettings),
+        .target(
+            name: "OTLPClient", dependencies: ["Base", "HTTP", "Observability", "Compression", "Reactor", "HTTPClient"],
+            swiftSettings: compositionSettings),
         .target(name: "TLS", dependencies: ["Base", "Reactor", "CSSL"], swiftSettings: edgeSettings),
 
         // A node and its APIs
@@ -210,7 +214,7 @@ let package = Package(
             name: "Telemetry",
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Observability", "Compression",
-                "Reactor", "HTTPClient", "CBuild",
+                "Reactor", "HTTPClient", "OTLPClient", "CBuild",
             ],
             swiftSettings: compositionSettings),
         .target(
@@ -218,7 +222,7 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
                 "Diagnosis", "Workload", "Compression", "Recording", "Reactor", "Authentication", "HTTPServer",
-                "HTTPClient", "Items", "Telemetry",
+                "HTTPClient", "OTLPClient", "Items", "Telemetry",
             ],
             swiftSettings: compositionSettings),
         .target(
@@ -226,7 +230,7 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
                 "Diagnosis", "Workload", "Compression", "Recording", "Importing", "Reactor", "Authentication",
-                "HTTPServer", "HTTPClient", "Items", "Telemetry", "Gateway",
+                "HTTPServer", "HTTPClient", "OTLPClient", "Items", "Telemetry", "Gateway",
             ],
             swiftSettings: compositionSettings),
         .target(
@@ -234,7 +238,7 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
                 "Diagnosis", "Workload", "Compression", "Recording", "Reactor", "Authentication", "HTTPServer",
-                "HTTPClient", "Items", "Telemetry", "Gateway",
+                "HTTPClient", "OTLPClient", "Items", "Telemetry", "Gateway",
             ],
             swiftSettings: compositionSettings),
         .target(
@@ -242,7 +246,7 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
                 "Diagnosis", "Workload", "Compression", "Recording", "Reactor", "Storage", "Authentication",
-                "HTTPServer", "HTTPClient", "TLS", "Items", "Telemetry", "Gateway",
+                "HTTPServer", "HTTPClient", "OTLPClient", "TLS", "Items", "Telemetry", "Gateway",
             ],
             swiftSettings: compositionSettings + notOptimized),
         .target(
@@ -250,8 +254,8 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance",
                 "Transactions", "Cluster", "Observability", "Diagnosis", "Workload", "Compression", "Recording",
-                "Importing", "Reactor", "Storage", "Authentication", "HTTPServer", "HTTPClient", "TLS", "Items",
-                "Telemetry", "Gateway", "RESTAPI", "DynamoAPI", "Settings", "CConsole",
+                "Importing", "Reactor", "Storage", "Authentication", "HTTPServer", "HTTPClient", "OTLPClient", "TLS",
+                "Items", "Telemetry", "Gateway", "RESTAPI", "DynamoAPI", "Settings", "CConsole",
             ],
             swiftSettings: compositionSettings),
         .executableTarget(
@@ -259,8 +263,8 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance",
                 "Transactions", "Cluster", "Observability", "Diagnosis", "Workload", "Compression", "Recording",
-                "Importing", "Reactor", "Storage", "Authentication", "HTTPServer", "HTTPClient", "TLS", "Items",
-                "Telemetry", "Gateway", "RESTAPI", "DynamoAPI", "Settings", "HedgehogNode", argumentParser,
+                "Importing", "Reactor", "Storage", "Authentication", "HTTPServer", "HTTPClient", "OTLPClient", "TLS",
+                "Items", "Telemetry", "Gateway", "RESTAPI", "DynamoAPI", "Settings", "HedgehogNode", argumentParser,
             ],
             swiftSettings: compositionSettings + notOptimized,
             linkerSettings: [.unsafeFlags(serverLinkerFlags, .when(platforms: [.linux], configuration: .release))]),
@@ -278,7 +282,7 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Observability", "Diagnosis",
                 "Compression", "Recording", "Importing", "Backups", "Reactor", "Authentication", "HTTPServer",
-                "HTTPClient", "Control", argumentParser,
+                "HTTPClient", "OTLPClient", "Control", argumentParser,
             ],
             swiftSettings: compositionSettings + notOptimized,
             linkerSettings: [.unsafeFlags(sharedFunctionsFlags, .when(platforms: [.linux], configuration: .release))]),
@@ -326,8 +330,8 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance",
                 "Transactions", "Cluster", "Observability", "Diagnosis", "Workload", "Compression", "Recording",
-                "Backups", "Reactor", "Authentication", "HTTPServer", "HTTPClient", "Items", "Telemetry", "Gateway",
-                "DynamoAPI", "HistoryChecker", "Simulation",
+                "Backups", "Reactor", "Authentication", "HTTPServer", "HTTPClient", "OTLPClient", "Items", "Telemetry",
+                "Gateway", "DynamoAPI", "HistoryChecker", "Simulation",
             ],
             swiftSettings: compositionSettings),
         .testTarget(
@@ -376,7 +380,7 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
                 "Diagnosis", "Workload", "Compression", "Recording", "Reactor", "Authentication", "HTTPServer",
-                "HTTPClient", "Items", "Telemetry", "Gateway",
+                "HTTPClient", "OTLPClient", "Items", "Telemetry", "Gateway",
             ],
             swiftSettings: compositionSettings),
         .testTarget(
@@ -393,7 +397,7 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Observability", "Diagnosis",
                 "Compression", "Recording", "Importing", "Backups", "Reactor", "Authentication", "HTTPServer",
-                "HTTPClient", "Control", "hedgehogctl", argumentParser,
+                "HTTPClient", "OTLPClient", "Control", "hedgehogctl", argumentParser,
             ],
             swiftSettings: compositionSettings),
         .testTarget(
@@ -401,9 +405,9 @@ let package = Package(
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance",
                 "Transactions", "Cluster", "Observability", "Diagnosis", "Workload", "Compression", "Recording",
-                "Importing", "Backups", "Reactor", "Storage", "Authentication", "HTTPServer", "HTTPClient", "TLS",
-                "Items", "Telemetry", "Gateway", "RESTAPI", "DynamoAPI", "Settings", "HedgehogNode", "HistoryChecker",
-                "Simulation", "TestRounds", "CZlib",
+                "Importing", "Backups", "Reactor", "Storage", "Authentication", "HTTPServer", "HTTPClient",
+                "OTLPClient", "TLS", "Items", "Telemetry", "Gateway", "RESTAPI", "DynamoAPI", "Settings",
+                "HedgehogNode", "HistoryChecker", "Simulation", "TestRounds", "CZlib",
             ],
             swiftSettings: compositionSettings),
         .testTarget(

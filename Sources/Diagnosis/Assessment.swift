@@ -79,8 +79,8 @@ package struct Assessment: Sendable {
     /// Several members report the same fault in their own words. Each setting, change and trigger stands alone.
     private static func distinct(_ findings: [Finding]) -> [Finding] {
         let repeatable: [FindingCode?] = [
-            .unsafeSetting, .itemsLost, .workloadChanged, .triggerStopped, .triggerFailing, .triggerBehind,
-            .triggerGaveUp,
+            .unsafeSetting, .itemsLost, .workloadChanged, .triggerStopped, .triggerFailing, .triggerLoop,
+            .triggerBehind, .triggerGaveUp,
         ]
         var seen: Set<[String]> = []
         return findings.filter { finding in

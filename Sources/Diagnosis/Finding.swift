@@ -15,6 +15,7 @@ package struct Finding: Equatable, Sendable {
     package struct Identity: Hashable, Sendable {
         package let code: String
         package let node: String?
+        var trigger: String?
     }
 
     /// A `FindingCode`, or a code of another version.
@@ -22,6 +23,8 @@ package struct Finding: Equatable, Sendable {
     package let severity: Severity
     /// The member that it is about; nil for the whole cluster.
     package let node: String?
+    /// The trigger that it is about, as `TABLE/NAME`. The summary names it, too.
+    package private(set) var trigger: String?
     package internal(set) var summary: String
     package let impact: String
     package let advice: String
@@ -37,7 +40,7 @@ package struct Finding: Equatable, Sendable {
     /// Nil for a code that only another version knows.
     package var kind: FindingCode? { FindingCode(rawValue: code) }
 
-    package var identity: Identity { Identity(code: code, node: node) }
+    package var identity: Identity { Identity(code: code, node: node, trigger: trigger) }
 
     package init(
         _ severity: Severity, _ code: FindingCode, at node: String?, _ summary: String, impact: String, advice: String
@@ -54,6 +57,12 @@ package struct Finding: Equatable, Sendable {
     func concerning(_ members: Set<String>?) -> Finding {
         var finding = self
         finding.members = members
+        return finding
+    }
+
+    func about(trigger: String) -> Finding {
+        var finding = self
+        finding.trigger = trigger
         return finding
     }
 

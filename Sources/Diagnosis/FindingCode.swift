@@ -36,6 +36,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case triggerStopped = "trigger_stopped"
     case triggerUnknown = "trigger_unknown"
     case triggerFailing = "trigger_failing"
+    case triggerLoop = "trigger_loop"
     case triggerBehind = "trigger_behind"
     case streamReaderBehind = "stream_reader_behind"
     case recovering
@@ -103,6 +104,7 @@ extension Finding {
         let member = node ?? "a member"
         let place = node.map { " at " + $0 } ?? ""
         let network = node.map { "the network to " + $0 } ?? "the network between all members"
+        let trigger = self.trigger.map { "the trigger " + $0 } ?? "a trigger"
         return switch kind {
         case .noCluster: ("\(member) was no member of a cluster", silence)
         case .diskHung: ("\(member)'s disk hung", backlog + [.writesStalled, .diskSlow, .writesRefused])
@@ -135,10 +137,11 @@ extension Finding {
         case .diskLow: ("\(member)'s disk was nearly full", [])
         case .zoneRisk: ("the cluster would not have survived the loss of a zone", [])
         case .streamUnsynced: ("\(member) ran with --sync interval, although tables had streams", [])
-        case .triggerStopped: ("a trigger had stopped", [])
-        case .triggerUnknown: ("the state of a trigger was unknown", [])
-        case .triggerFailing: ("the handler of a trigger failed again and again", [])
-        case .triggerBehind: ("a trigger was far behind", [])
+        case .triggerStopped: ("\(trigger) had stopped", [])
+        case .triggerUnknown: ("the state of \(trigger) was unknown", [])
+        case .triggerFailing: ("the handler of \(trigger) failed again and again", [])
+        case .triggerLoop: ("\(trigger) ran in a loop", [])
+        case .triggerBehind: ("\(trigger) was far behind", [])
         case .streamReaderBehind: ("a consumer of a stream was far behind", [])
         case .recovering: ("\(member) was recovering", backlog + [.errorLogged])
         case .highLoad: ("the load made requests wait", [.requestsSlow, .requestsAbandoned])
@@ -166,7 +169,7 @@ extension Finding {
         case .itemsLost: ("a table had lost most of its items", [])
         case .expiryHeld: ("expiry was held\(place), because the time had leapt ahead", [])
         case .workloadChanged: ("the workload had changed\(place)", [])
-        case .triggerGaveUp: ("a trigger had given up batches", [])
+        case .triggerGaveUp: ("\(trigger) had given up batches", [])
         case .membersChanging: ("a change of the members was paused or took long", [])
         case .recordBehind: ("\(member) had an outdated cluster record", [])
         case .recentIncident: ("the hour before had an incident\(place)", [])

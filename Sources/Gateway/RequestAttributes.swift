@@ -1,3 +1,5 @@
+internal import Workload
+
 /// The node that serves a request, as attributes of the request's span.
 struct ServingNode: Sendable {
     let nodeID: NodeID
@@ -23,6 +25,9 @@ struct RequestAttributes: SpanAttributeSource {
     private let isEncrypted: Bool
     let node: ServingNode
     private let headBytes: Int
+    /// The conditions and updates of the request without their values, as `RequestPattern` has them.
+    var form: String = ""
+    var batchOperations: Int = 0
 
     /// The largest request head, in bytes, that a span keeps in memory for its attributes. From a larger head, only the
     /// parts that become attributes are copied.
@@ -45,7 +50,7 @@ struct RequestAttributes: SpanAttributeSource {
     }
 
     var byteCount: Int {
-        512 + headBytes + request.requestID.textByteCount + (request.error?.utf8.count ?? 0)
+        512 + headBytes + request.requestID.textByteCount + (request.error?.utf8.count ?? 0) + form.utf8.count
     }
 
     func belongs(toRequest requestID: [UInt8]) -> Bool { request.requestID.equals(requestID) }
@@ -54,6 +59,7 @@ struct RequestAttributes: SpanAttributeSource {
         visitTarget(body)
         body("hedgehog.operation", .text(request.operation.rawValue))
         visitSubject(body)
+        if request.operation.isOfClients { visitDatabaseOperation(body) }
         body("network.protocol.version", .text(minorVersion == 0 ? "1.0" : "1.1"))
         if !request.userAgent.isEmpty {
             body("user_agent.original", .bytes(request.userAgent.prefix(ObservabilityLimits.logUserAgentBytes)))
@@ -73,6 +79,18 @@ struct RequestAttributes: SpanAttributeSource {
         if let index = subject.index { body("hedgehog.index", .text(index)) }
         if let key = subject.key { body("hedgehog.key", .bytes(key)) }
         if let exception = subject.exception { body("hedgehog.exception", .text(exception)) }
+    }
+
+    /// These are the attributes of OpenTelemetry's conventions for databases.
+    private func visitDatabaseOperation(_ body: (_ key: String, _ value: SpanAttribute.Value) -> Void) {
+        let operation = request.operation.name(atRoute: request.route)
+        let pattern = RequestPattern(
+            operation: operation, table: request.table, index: request.subject?.index ?? "", form: form)
+        body("db.system.name", .text("hedgehogdb"))
+        body("db.operation.name", .text(operation))
+        body("db.query.summary", .text(pattern.summary))
+        if batchOperations > 1 { body("db.operation.batch.size", .integer(batchOperations)) }
+        body("db.response.status_code", .text(request.subject?.exception ?? String(request.status)))
     }
 
     /// Adds the client's address and port as span attributes. Splitting the text of the address is faster than parsing

@@ -1,5 +1,9 @@
 /// Records each finished request: in the metrics, in its span and as a line of the access log. Loop thread only.
 package final class RequestObserver {
+    /// A smaller request of a trigger's runner is a poll, and counts as no client's traffic. [Otherwise: `doctor` takes
+    /// the end of a runner for clients that no longer reach the cluster.]
+    private static let pollBytes: Int = 64 << 10
+
     package let traffic: TrafficSamples
     package let outcomes: ClientOutcomes
     private let explainer: RequestExplainer
@@ -80,6 +84,7 @@ package final class RequestObserver {
         let isThrottled = context.givenDetails?.isThrottled ?? false
         if isThrottled, exchange.statusCode == 400 { metrics.countThrottled(context.operation) }
         let bytes = exchange.outcome.requestBytes + exchange.outcome.responseBodyBytes
+        if exchange.isOfRunner, !isRefused, bytes < Self.pollBytes { return }
         traffic.note(exchange, context, bytes: bytes, chance: random.next(), at: now)
         let duration = now - context.arrivalNanoseconds
         let isLate = isSlow && duration / allowance(of: context, bytes: bytes) > slowNanoseconds

@@ -6,7 +6,8 @@ package final class RequestSpans {
     let nodeID: NodeID
     package let showsKeys: Bool
     private let address: () -> SocketAddress
-    private var roots = RootCounts()
+    /// A job may send one root with all its requests. [Without a limit: it makes a trace that Tempo refuses.]
+    private var roots = RootCounts(limit: 100)
     private lazy var place = ServingNode(nodeID: nodeID, address: address(), showsKeys: settings.showsKeys)
 
     /// Creates the recorder of request spans. `address` returns the address at which clients reach this node, which
@@ -21,13 +22,14 @@ package final class RequestSpans {
     }
 
     /// Starts the span of an HTTP request, or returns nil if its trace is not recorded. Also returns nil for a request
-    /// from another node: that carries a batch of reads and writes, which get their own spans. `identity` gets the
-    /// trace of the request's `X-Amzn-Trace-Id` if the request continues that.
+    /// from another node: that carries a batch of reads and writes, which get their own spans. The polls of a
+    /// trigger's runner get none either. `identity` gets the trace of the request's `X-Amzn-Trace-Id` if the request
+    /// continues that.
     package func begin(
         _ exchange: Exchange, _ identity: inout RequestIdentity, route: RouteDescription, operation: RequestOperation,
         arrivalNanoseconds: UInt64
     ) -> ActiveSpan? {
-        guard records(operation) else { return nil }
+        guard records(operation), !exchange.isOfRunner else { return nil }
         let header = exchange.head.has(.xAmznTraceID) ? awsHeader(of: exchange.head, &identity) : nil
         let span = tracer.enter(
             identity.trace, name(exchange, route), .server, startNanoseconds: arrivalNanoseconds,
@@ -85,13 +87,23 @@ package final class RequestSpans {
             wallNanoseconds: root.period.end &+ root.wallOffset, spanID: isRecorded ? root.spanID : nil,
             showsKeys: showsKeys)
         if let table { record.table = table }
-        return attributes(of: exchange, record, headBytes: .max)
+        return attributes(of: exchange, record, headBytes: .max, hasForm: isRecorded)
     }
 
-    private func attributes(of exchange: Exchange, _ record: AccessRecord, headBytes: Int) -> RequestAttributes {
-        RequestAttributes(
-            record, method: exchange.context.method, minorVersion: exchange.head.minorVersion,
+    /// The form of a pattern takes some microseconds, so only requests within the budgets of traces get theirs.
+    private func attributes(
+        of exchange: Exchange, _ record: AccessRecord, headBytes: Int, hasForm: Bool = true
+    ) -> RequestAttributes {
+        let context = exchange.context
+        var attributes = RequestAttributes(
+            record, method: context.method, minorVersion: exchange.head.minorVersion,
             isEncrypted: exchange.isEncrypted, headBytes: headBytes, at: place)
+        guard let details = context.givenDetails else { return attributes }
+        attributes.batchOperations = details.batchOperations
+        if hasForm, let pattern = details.pattern, let table = context.table?.state {
+            attributes.form = pattern.form(in: table)
+        }
+        return attributes
     }
 
     /// Returns the exemplar that refers to the trace of this request; nil if traces are not exported, because nobody

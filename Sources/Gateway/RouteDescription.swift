@@ -19,6 +19,16 @@ package struct RouteDescription {
     }
 }
 
+extension RequestOperation {
+    /// Returns DynamoDB's name of the operation, or that in the metrics. The route of a native request is a path, and
+    /// that of a DynamoDB request is such as `DynamoDB.Scan`.
+    func name(atRoute route: String?) -> String {
+        guard let route, route.utf8.first != UInt8(ascii: "/"), let dot = route.utf8.firstIndex(of: UInt8(ascii: "."))
+        else { return rawValue }
+        return String(route[route.utf8.index(after: dot)...])
+    }
+}
+
 /// The proof of its rights that a client must show to use a route of the API, such as a token with a certain role.
 package enum AccessRequirement: Equatable, Sendable {
     case none

@@ -31,6 +31,15 @@ package struct TableLookup {
         return table.state
     }
 
+    /// Like `table`, for a route that serves the tables of the DynamoDB API, whatever its operation counts as.
+    package func tableOfAnyAPI(_ segment: Range<Int>, _ exchange: Exchange) throws(Failure) -> TableState {
+        let name = try exchange.decode(segment, "table name", .invalidTableName)
+        if live[name] == nil { _ = try TableName(ofRequest: name) }
+        let table = try table(named: name)
+        exchange.context.table = table
+        return table.state
+    }
+
     /// [Otherwise: a native write stores an item that contradicts its key.]
     @inline(never)
     private static func requireNeutral(_ exchange: Exchange, on table: LiveTable) throws(Failure) {

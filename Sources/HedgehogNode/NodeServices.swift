@@ -42,7 +42,7 @@ final class NodeServices {
     let feeds: FeedRoutes
     private(set) lazy var pastReader: PastReader = PastReader(history.archive, loop: loop)
     let streamReaders: StreamReaders
-    private(set) lazy var triggers: TriggerWatch = TriggerWatch(member)
+    private(set) lazy var triggers: TriggerWatch = TriggerWatch(member, history)
     let replacement: StoreReplacement
     let lateWrites: LateWrites
     lazy var settings: EffectiveSettings = EffectiveSettings(
@@ -91,7 +91,7 @@ final class NodeServices {
             configuration.browsers, registry: registry, recorder: recorder)
         tls = configuration.tls.map { TLSServer($0, loop: loop, log: log) }
         tracing = Tracing(
-            configuration.tracing, nodeID: configuration.nodeID, loop: loop, workers: workers, log: log,
+            configuration.tracing, nodeID: configuration.nodeID, workers: workers, log: log,
             registry: registry)
         tables = LiveTables(states: store.tables, metrics: metrics.http)
         let clusterSpans = ClusterSpans(tracing)

@@ -79,6 +79,7 @@ package struct BulkRoutes {
         if isTyped, lifetime != nil { throw .typedItemWithLifetime }
         // An eventual write would lose to a conditional one that has not seen it.
         let level = isTyped ? .strong : consistency ?? table.consistency
+        exchange.noteOrigin(.import, for: table)
         ImportRun(
             items, workers, exchange, table, level, lifetime ?? .standard,
             maximumFailures: failures, isCompressed: isGzip

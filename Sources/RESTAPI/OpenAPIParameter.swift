@@ -61,7 +61,7 @@ struct OpenAPIParameter {
         case "include": Self(description: "Adds the items.", schema: #"{"type":"string","enum":["item"]}"#)
         case "start": Self(description: "Only this key and those after it.")
         case "end": Self(description: "Only keys before this one.")
-        case "after", "from": Self(description: "The cursor `next` of the previous answer.")
+        case "after", "before", "from": Self(description: "The cursor `next` of the previous answer.")
         case "filter": Self(description: "Only items for which this condition holds.", example: "/age ge 18")
         case "keys_only": Self(description: "Leaves the items out.", schema: flag)
         case "reverse": Self(description: "Returns the keys in descending order.", schema: flag)

@@ -22,6 +22,8 @@ enum OpenAPISchema: String, CaseIterable {
     case indexes = "Indexes"
     case query = "Query"
     case changes = "Changes"
+    case streamChanges = "StreamChanges"
+    case invocations = "Invocations"
     case newNode = "NewNode"
     case memberChange = "MemberChange"
     case plan = "ChangePlan"
@@ -71,6 +73,8 @@ enum OpenAPISchema: String, CaseIterable {
         switch self {
         case .object, .list, .text, .page, .script, .consistency, .ttl: nil
         case .item: #"{"age":41,"visits":0}"#
+        case .streamChanges: #"{"table":"orders","view":"NEW_AND_OLD_IMAGES","changes":[]}"#
+        case .invocations: #"{"invocations":[]}"#
         case .foundItem: #"{"key":"ann","item":{"age":41}}"#
         case .savedItem: #"{"key":"ann","message":"item saved"}"#
         case .patch: #"{"city":"Rome","street":null}"#
@@ -239,6 +243,23 @@ enum OpenAPISchema: String, CaseIterable {
             "version":{"type":"string"},"op":{"enum":["put","delete"]},"item":{"$ref":"#/components/schemas/Item"},\
             "expires_at":{"type":"string"},"expired":{"type":"boolean"}}}},\
             "next":{"type":"string"},"more":{"type":"boolean"}}}
+            """
+        case .streamChanges:
+            """
+            {"type":"object","required":["table","view","changes"],"properties":{"table":{"type":"string"},\
+            "view":{"type":"string"},"changes":{"type":"array","items":{"type":"object",\
+            "required":["at","event","key","version"],"properties":{"at":{"type":"string"},\
+            "event":{"enum":["INSERT","MODIFY","REMOVE"]},"key":{"type":"string"},"version":{"type":"string"},\
+            "old":{"type":"object"},"new":{"type":"object"},"origin":{"type":"object","required":["source"],\
+            "properties":{"source":{"enum":["request","import","restore","ttl"]},"client":{"type":"string"},\
+            "request_id":{"type":"string"},"trace_id":{"type":"string"},"span_id":{"type":"string"},\
+            "sampled":{"type":"boolean"},"round":{"type":"integer"}}}}}},\
+            "next":{"type":"string"},"searched_back_to":{"type":"string"}}}
+            """
+        case .invocations:
+            """
+            {"type":"object","required":["invocations"],"properties":{"invocations":{"type":"array","maxItems":100,\
+            "items":{"type":"object"}}}}
             """
         case .newNode:
             """

@@ -1,7 +1,7 @@
 internal import Attributes
 internal import Base
 internal import Document
-internal import Model
+package import Model
 
 /// A record of a stream in the form in which Lambda hands it to a function.
 package struct LambdaRecord: Sendable {
@@ -10,6 +10,8 @@ package struct LambdaRecord: Sendable {
     /// Its place in the log of its shard.
     package let number: UInt64
     package let createdSeconds: Int
+    /// The request that has made the change, which the handler does not get. A saved batch has lost it.
+    package var origin: ChangeOrigin?
 
     /// Takes a record that has Lambda's form already. Returns nil if it is none.
     package init?(json: [UInt8]) {
@@ -45,6 +47,18 @@ package struct LambdaRecord: Sendable {
             $0.member("type", identity.string("Type"))
             $0.member("principalId", identity.string("PrincipalId"))
         }
+    }
+
+    /// The time of the change, which is the start of its `eventID`.
+    package var changedAtMilliseconds: UInt64 {
+        UInt64(JSONMembers(json[...]).string("eventID").prefix(12), radix: 16) ?? UInt64(createdSeconds) * 1_000
+    }
+
+    /// The key as `hedgehogctl get` takes it, as far as a trigger's state keeps it.
+    package func keyText(in schema: KeySchema) -> String {
+        let keys = JSONMembers(JSONMembers(json[...])["dynamodb"] ?? [])["Keys"] ?? []
+        guard let attributes = try? AttributeMap(json: keys) else { return "" }
+        return String(decoding: schema.text(ofKeyIn: attributes).prefix(TriggerLimits.keyBytes), as: UTF8.self)
     }
 
     package static func event(of records: ArraySlice<LambdaRecord>) -> [UInt8] {

@@ -47,6 +47,9 @@ package struct RunnerWatch: Sendable {
         return waited + (isStopped ? silenceSeconds : 0)
     }
 
+    /// A loop ends with its runner, whose last state may still have it.
+    package var loopRounds: Int { isStopped || state.runner.isEmpty ? 0 : state.loopRounds }
+
     /// Runners of release 0.5.0 store no date. The time of the version is a poor substitute: after the clocks were
     /// ahead, all later versions of the item stay in that future.
     private var reportedSeconds: Int {

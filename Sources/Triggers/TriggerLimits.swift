@@ -17,4 +17,11 @@ package enum TriggerLimits {
     package static let nameBytes: Int = 64
     /// So much of a handler's error is printed and stored.
     package static let errorBytes: Int = 300
+    /// So much of a key is stored, to name it in findings.
+    package static let keyBytes: Int = 256
+    /// So many invocations in a row, each caused by the one before, are a loop. Lambda has the same number.
+    package static let loopRounds: Int = 16
+    /// A loop is reported for this time after its last round. [Otherwise: each change of an application hides it for
+    /// the next 16 rounds.]
+    static let loopMilliseconds: UInt64 = 60_000
 }

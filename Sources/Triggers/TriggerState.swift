@@ -22,6 +22,13 @@ package struct TriggerState: Equatable, Sendable {
     package var failures: Int = 0
     package var savedBatches: Int = 0
     package var lastError: String = ""
+    /// The key of the first record of the batch with that error, and the number of its records. Empty and 0 if the
+    /// handler has not got a batch.
+    package var failingKey: String = ""
+    package var failingRecords: Int = 0
+    /// The round of the latest invocation in a loop, and the key of its first record. 0 and empty without a loop.
+    package var loopRounds: Int = 0
+    package var loopKey: String = ""
     /// The error that has ended the last runner, until another one reads all shards.
     package var endedBy: String = ""
     /// Rises with each write of a runner, so that no two have the same state. Runners of release 0.5.0 leave it out.
@@ -44,6 +51,10 @@ package struct TriggerState: Equatable, Sendable {
         failures = item.count("failures") ?? 0
         savedBatches = item.count("saved_batches") ?? 0
         lastError = item.string("last_error")
+        failingKey = item.string("failing_key")
+        failingRecords = item.count("failing_records") ?? 0
+        loopRounds = item.count("loop_rounds") ?? 0
+        loopKey = item.string("loop_key")
         endedBy = item.string("ended_by")
         renewal = item.count("renewal") ?? 0
         reportedSeconds = item.count("reported_at") ?? 0
@@ -62,6 +73,10 @@ package struct TriggerState: Equatable, Sendable {
             $0.member("failures", failures)
             $0.member("saved_batches", savedBatches)
             $0.member("last_error", lastError)
+            if !failingKey.isEmpty { $0.member("failing_key", failingKey) }
+            if failingRecords > 0 { $0.member("failing_records", failingRecords) }
+            if loopRounds > 0 { $0.member("loop_rounds", loopRounds) }
+            if !loopKey.isEmpty { $0.member("loop_key", loopKey) }
             $0.member("ended_by", endedBy)
             if renewal > 0 { $0.member("renewal", renewal) }
             if reportedSeconds > 0 { $0.member("reported_at", reportedSeconds) }

@@ -46,7 +46,7 @@ final class ExportRun {
         file = try #require(FileHandle(forWritingAtPath: path))
         log = try NodeLog(configuration, descriptor: file.fileDescriptor)
         tracing = Tracing(
-            configuration.tracing, nodeID: "node-1", loop: loop, workers: WorkQueue(loop: loop), log: log,
+            configuration.tracing, nodeID: "node-1", workers: WorkQueue(loop: loop), log: log,
             registry: registry)
         loop.addIterationHook { [weak self] _ in
             if let self, isAwaited?() == true { loop.stop() }

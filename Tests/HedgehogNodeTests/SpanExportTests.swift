@@ -4,6 +4,7 @@ import Reactor
 import Testing
 
 @testable import HedgehogNode
+@testable import OTLPClient
 @testable import Telemetry
 
 /// Tests that export spans to a server which fails in every way in which a trace collector can fail.

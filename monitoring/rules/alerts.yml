@@ -769,6 +769,14 @@ groups:
           description: Records expire after 24 hours. hedgehogctl list-triggers shows its state and its error.
           findings: trigger_stopped, trigger_unknown, trigger_failing, trigger_behind
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogtriggerblocked"
+      - alert: HedgehogTriggerLoop
+        expr: max by (job, trigger) (hedgehog_trigger_loop_rounds) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The trigger {{ $labels.trigger }} runs in a loop"
+          description: Each invocation causes the next. hedgehogctl doctor names the key; give the runner a filter.
+          findings: trigger_loop
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogtriggerloop"
       - alert: HedgehogTriggerGaveUp
         # Only a runner keeps the count up to date. Without one, HedgehogTriggerBlocked fires.
         expr: >-

@@ -72,6 +72,12 @@ def decode_protobuf(body, kind=service.ExportTraceServiceRequest):
 
 def value_of(value):
     kind = value.WhichOneof("value")
+    if kind == "array_value":
+        return [value_of(element) for element in value.array_value.values]
+    if kind == "kvlist_value":
+        return attributes_of(value.kvlist_value.values)
+    if kind == "bytes_value":
+        return value.bytes_value.hex()
     return getattr(value, kind) if kind else None
 
 

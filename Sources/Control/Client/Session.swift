@@ -31,6 +31,8 @@ package final class Session {
     package var connection: ConnectionOptions = ConnectionOptions()
     /// The client's token; nil if it has none.
     package var token: String?
+    /// The `User-Agent`; nil to send none.
+    package var agent: String?
     private var signer: MessageSigner?
     private var shownWarnings: Set<String> = []
     /// Others may add handles to the loop, and run it between two requests. They must not stop it during a request.
@@ -203,6 +205,7 @@ package final class Session {
         var request = call.request(to: address)
         request.certificates.authorities = authorities.map { .file($0) }
         if let token { request.headerLines.append("Authorization: Bearer " + token) }
+        if let agent { request.headerLines.append("User-Agent: " + agent) }
         request.timeoutMilliseconds = timeLimit(of: call)
         request.connectTimeoutMilliseconds = min(request.connectTimeoutMilliseconds, request.timeoutMilliseconds)
         return request

@@ -50,6 +50,7 @@ package struct EvidenceDigest: Equatable, Sendable {
         recorded.condition.layout = nil
         let warnings = Assessment(of: [recorded]).findings.filter { $0.severity != .notice }
         var signs = warnings.map { "\($0.severity.rawValue) \($0.code) \($0.node ?? "")" }
+        signs += warnings.compactMap(\.trigger)
         signs += evidence.signsForComparison
         let hasSigns = !signs.isEmpty
         if hasSigns, evidence.isBusy { signs.append("busy") }

@@ -27,12 +27,25 @@ struct GetRecords: DynamoRequest {
     private func answer(_ page: StreamPage, from position: StreamPosition, _ form: RecordForm, _ call: DynamoCall) {
         call.routes.host.streamMetrics.countRead(records: page.records.count)
         let next = page.next.map { ShardIterator.text(iterator.stream, position, next: $0, for: call) }
+        let hasOrigins = call.exchange.head.asksForOrigins
         call.answer(parsing: page.bytes) { json in
             json.array("Records", page.records) { json, numbered in
                 json.object { form.write(numbered.record, number: numbered.number, to: &$0) }
             }
+            if hasOrigins { json.array("Origins", page.records) { $1.record.entry.writeOrigin(to: &$0) } }
             if let next { json.member("NextShardIterator", next) }
         }
+    }
+}
+
+extension RequestHead {
+    /// Origins stand beside the records, and only on request. [Otherwise: a strict parser refuses the record.]
+    fileprivate var asksForOrigins: Bool {
+        var isAsked = false
+        forEachField { name, value in
+            if matches(name, lowercase: "x-stream-origins") { isAsked = matches(value, lowercase: "true") }
+        }
+        return isAsked
     }
 }
 
@@ -46,7 +59,7 @@ private struct RecordForm: Sendable {
     func write(_ record: StreamRecord, number: UInt64, to json: inout JSONWriter) {
         let entry = record.entry
         json.member("eventID") { $0.plain { entry.version.appendHex(to: &$0) } }
-        json.member("eventName", entry.event == .insert ? "INSERT" : entry.event == .modify ? "MODIFY" : "REMOVE")
+        json.member("eventName", entry.eventName)
         json.member("eventVersion", "1.1")
         json.member("eventSource", "aws:dynamodb")
         json.member("awsRegion", region)

@@ -113,6 +113,7 @@ extension DynamoCall {
     private func noteTable(_ name: TableName) -> TableState? {
         let table = routes.tables.live[Array(name.description.utf8)]
         exchange.context.table = table
+        if mayWrite, let table { exchange.noteOrigin(.request, for: table.state) }
         return table?.state
     }
 }

@@ -41,4 +41,18 @@ package struct RequestHistory {
         var seen: Set<SpanID> = []
         return (failed.newestFirst + slow.newestFirst).filter { matches($0) && seen.insert($0.spanID).inserted }
     }
+
+    /// Like `requests`, with the examples of invalid and abandoned requests that have neither failed nor been slow.
+    package func requestsAndExamples(where matches: (ExplainedRequest) -> Bool) -> [ExplainedRequest] {
+        let others = requests(where: matches)
+        let examples = (invalid.newestFirst + abandoned.newestFirst).filter(matches)
+        return others + examples.filter { example in !others.contains { $0.record.isOfRequest(in: example.record) } }
+    }
+}
+
+extension AccessRecord {
+    /// A client may give several requests the same ids, but they hardly take the same number of nanoseconds.
+    fileprivate func isOfRequest(in other: AccessRecord) -> Bool {
+        traceID == other.traceID && durationNanoseconds == other.durationNanoseconds
+    }
 }

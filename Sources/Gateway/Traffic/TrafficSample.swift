@@ -57,7 +57,7 @@ package final class TrafficSample: Sendable {
         let partition = context.operation == .queryIndex ? details?.key : nil
         query = partition.map { (details?.index, Array($0.prefix(KeySchema.maximumPartitionBytes))) }
         pattern = RequestPattern(
-            operation: Self.operation(of: context),
+            operation: context.operation.name(atRoute: context.route.template),
             table: table?.name.description ?? missingTable ?? context.tableName, index: details?.index ?? "",
             form: table.flatMap { details?.pattern?.form(in: $0) } ?? Self.form(ofHead: exchange.head))
         remedy = table.flatMap { Self.remedy(from: details?.remedies, for: load, in: $0) }
@@ -79,14 +79,6 @@ package final class TrafficSample: Sendable {
         TrafficLoad(
             requests: sums.requests, bytes: sums.bytes, throttled: isThrottled ? sums.requests : 0,
             refused: sums.refused, work: sums.work)
-    }
-
-    /// The route of a native request is a path, and that of a DynamoDB request is such as `DynamoDB.Scan`.
-    private static func operation(of context: RequestContext) -> String {
-        guard let route = context.route.template, route.utf8.first != UInt8(ascii: "/"),
-            let dot = route.utf8.firstIndex(of: UInt8(ascii: "."))
-        else { return context.operation.rawValue }
-        return String(route[route.utf8.index(after: dot)...])
     }
 
     private static func form(ofHead head: RequestHead) -> String {

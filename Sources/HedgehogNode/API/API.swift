@@ -305,6 +305,9 @@ final class API: RequestHandler {
         case .table(.all): try tables.handleAll(exchange)
         case .table(.one): try tables.handle(exchange, table: route.first)
         case .table(.changes): try node.feeds.handle(exchange, try lookup.table(route.first, exchange))
+        case .table(.streamChanges):
+            try StreamRoutes(node.items, lookup, node.workers).listChanges(exchange, table: route.first)
+        case .table(.invocations): try traces.keepInvocations(exchange, of: lookup.tableOfAnyAPI(route.first, exchange))
         case .index(.all): try indexes.list(exchange, table: route.first)
         case .index(.one), .index(.query): try indexes.handle(exchange, table: route.first, name: route.second)
         case .internal(let known): try dispatchInternal(exchange, known)
@@ -456,7 +459,7 @@ final class API: RequestHandler {
             fields.append("Idempotency-Key, If-Match, If-None-Match, X-Consistency, X-Request-ID, X-Trace-ID, ")
             fields.append("Last-Event-ID, baggage, traceparent, tracestate, Amz-Sdk-Invocation-Id, Amz-Sdk-Request, ")
             fields.append("X-Amz-Content-Sha256, X-Amz-Date, X-Amz-Security-Token, X-Amz-Target, X-Amz-User-Agent, ")
-            fields.append("X-Amzn-Trace-Id\r\n")
+            fields.append("X-Amzn-Trace-Id, X-Stream-Origins\r\n")
             fields.append("Access-Control-Max-Age: 86400\r\n")
         }
     }

@@ -133,6 +133,7 @@ struct BackupRoutes {
         _ rows: [Page.Entry], in table: TableState, _ policy: RestorePolicy, _ exchange: Exchange,
         answer: @escaping ([RestoreOutcome], Failure?) -> Void
     ) {
+        exchange.noteOrigin(.restore, for: table)
         member.coordinator.restore(rows, table: table, policy, trace: exchange.trace) { report in
             metrics.countRestored(report.outcomes)
             let object = "a restore into the table \(table.name)\(policy.remark)"

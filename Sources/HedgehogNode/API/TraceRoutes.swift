@@ -20,14 +20,30 @@ struct TraceRoutes {
         exchange.answer(on: workers) { listing.body }
     }
 
-    /// Adds the spans of the failed and slow requests that match. Where the recorded spans of such a request are still
-    /// in memory, only its other waits are added.
+    /// Stores the spans that the runner of a trigger reports.
+    func keepInvocations(_ exchange: Exchange, of table: TableState) throws(Failure) {
+        try exchange.parseBody(loopBytes: 0) { [settings = tracing.settings] body throws(Failure) in
+            let members = BodyMembers.atLeast(["invocations"])
+            let report = try InvocationReport(jsonBody: body, members, required: #"a list "invocations""#)
+            let spans = report.invocations.compactMap { $0.span(in: table.name.description, settings) }
+            guard spans.count == report.invocations.count, spans.count <= Invocation.perReport else {
+                throw Failure(.invalidBody, "give at most \(Invocation.perReport) invocations, with valid ids")
+            }
+            return spans
+        } then: { [tracing] spans in
+            for span in spans { tracing.keep(foreign: span) }
+            exchange.answer(.ok, Array(#"{"kept":\#(spans.count)}"#.utf8))
+        }
+    }
+
+    /// Adds the spans of the listed requests that match, such as the failed and the slow ones. Where the recorded
+    /// spans of such a request are still in memory, only its other waits are added.
     private func completed(
         _ recorded: RecentSpans.Found, limit: Int, where matches: (AccessRecord) -> Bool
     ) -> (spans: [SpanRecord], isCut: Bool) {
         var spans = recorded.spans
         let known = Set(spans.map(\.spanID))
-        for request in history.requests(where: { matches($0.record) }) where spans.count <= limit {
+        for request in history.requestsAndExamples(where: { matches($0.record) }) where spans.count <= limit {
             let isKnown = known.contains(request.spanID)
             spans += request.waitSpans(withCalls: !isKnown)
             if !isKnown { spans.append(request.rootSpan) }

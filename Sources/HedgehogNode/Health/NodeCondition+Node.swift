@@ -52,6 +52,8 @@ extension NodeCondition {
         let backlog = node.member.streamBacklog
         delayedStreamTable = backlog.table.map { "\($0)" }
         streamFailure = backlog.failure.map { Failure(node.items.error($0, .write)).message }
+        let troubles = node.triggers.troubles.current
+        if node.tracing.settings.showsKeys, !troubles.isEmpty { triggers = troubles }
         laggingStreamTable = node.streamReaders.largestLag?.table.description
     }
 }

@@ -24,6 +24,7 @@ final class TriggerWatch {
     /// While reads fail, the last reports are shown for this time.
     private static let keptMilliseconds: UInt64 = 10_000
 
+    let troubles: TriggerTroubles
     private let member: ClusterNode
     private var catalogDigest: UInt64?
     private var tables: [TableState] = []
@@ -31,7 +32,10 @@ final class TriggerWatch {
     private var turn: Int = 0
     private var isReading: Bool = false
 
-    init(_ member: ClusterNode) { self.member = member }
+    init(_ member: ClusterNode, _ history: HistoryRecorder) {
+        self.member = member
+        troubles = TriggerTroubles(history)
+    }
 
     var all: ArraySlice<Report> { tables.flatMap(reports).prefix(Self.maximumTriggers) }
 
@@ -81,6 +85,7 @@ final class TriggerWatch {
                 content.failingSinceMilliseconds = content.failingSinceMilliseconds ?? began
             }
             contents[table.id] = content
+            troubles.update(from: all, nowMilliseconds: now.steadyMilliseconds)
         }
     }
 

@@ -9,6 +9,7 @@ extension MetricSamples {
             gauge(.triggerStopped, report.name, value: runner.isStopped ? 1 : 0)
             gauge(.triggerRetries, report.name, value: Int64(runner.state.failuresInRow))
             gauge(.triggerSavedBatches, report.name, value: Int64(runner.state.savedBatches))
+            gauge(.triggerLoopRounds, report.name, value: Int64(runner.loopRounds))
             counter(.triggerInvocationFailures, report.name, value: UInt64(runner.state.failures))
             counter(.triggerRecords, report.name, value: UInt64(runner.state.records))
         }

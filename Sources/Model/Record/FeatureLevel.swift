@@ -57,6 +57,8 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let nearOffers = FeatureLevel(8)
     /// All members read heartbeats that have a digest in place of the record and the other members.
     package static let briefHeartbeats = FeatureLevel(8)
+    /// All members decode the origins in intents, outboxes and the records of streams.
+    package static let origins = FeatureLevel(8)
     /// The highest level that this program knows.
     package static let latest = FeatureLevel(8)
 

@@ -13,6 +13,8 @@ package struct StreamEntry: Equatable, Sendable {
     /// An image is empty if there was no item, or if the view of the stream leaves it out.
     package let old: [UInt8]
     package let new: [UInt8]
+    /// Nil below the feature level `origins`, and for a removal by TTL.
+    package let origin: ChangeOrigin?
 }
 
 /// The changes of an item that are not in the log of their shard yet. They lie in the item's row, so a change and its
@@ -34,13 +36,15 @@ package struct Outbox: Equatable, Sendable {
 
 extension StoredItem {
     /// Returns this row with an entry for its difference from `base`, if there is one.
-    package func recording(changeFrom base: StoredItem?, in stream: TableStream, isExpiry: Bool) -> StoredItem {
+    package func recording(
+        changeFrom base: StoredItem?, in stream: TableStream, isExpiry: Bool, origin: ChangeOrigin? = nil
+    ) -> StoredItem {
         let old = base?.value ?? []
         guard old != value else { return self }
         let removal: StreamEntry.Event = isExpiry ? .expire : .remove
         let entry = StreamEntry(
             stream: stream.id, version: version, event: isTombstone ? removal : old.isEmpty ? .insert : .modify,
-            old: stream.view.hasOld ? old : [], new: stream.view.hasNew ? value : [])
+            old: stream.view.hasOld ? old : [], new: stream.view.hasNew ? value : [], origin: origin)
         return with(Outbox((outbox?.entries ?? []) + [entry]))
     }
 
@@ -52,16 +56,18 @@ extension StoredItem {
 }
 
 // The encoding on disk and between nodes, field sizes in bytes: the number of entries (4), and for each its stream
-// (16), version (16), event (1), and the old and the new image, each after its length (4).
+// (16), version (16), event (1), an origin if the highest bit of the event is set, and the old and the new image, each
+// after its length (4).
 extension StreamEntry {
     static let minimumBytes: Int = 2 * Version.byteCount + 9
 
-    package var bytes: Int { Self.minimumBytes + old.count + new.count }
+    package var bytes: Int { Self.minimumBytes + old.count + new.count + (origin?.encoded.count ?? 0) }
 
     func append(to bytes: inout [UInt8]) {
         stream.append(to: &bytes)
         version.append(to: &bytes)
-        bytes.append(event.rawValue)
+        bytes.append(event.rawValue | (origin == nil ? 0 : ChangeOrigin.flag))
+        if let origin { bytes += origin.encoded }
         bytes.appendBigEndian(UInt32(old.count))
         bytes += old
         bytes.appendBigEndian(UInt32(new.count))
@@ -71,10 +77,12 @@ extension StreamEntry {
     init(reading reader: inout WireReader) throws(WireError) {
         stream = try reader.version()
         version = try reader.version()
-        guard let event = Event(rawValue: try reader.integer(UInt8.self, .value)) else {
+        let eventAndFlag = try reader.integer(UInt8.self, .value)
+        guard let event = Event(rawValue: eventAndFlag & ~ChangeOrigin.flag) else {
             throw .invalid(.value, offset: reader.offset - 1)
         }
         self.event = event
+        origin = eventAndFlag & ChangeOrigin.flag == 0 ? nil : try ChangeOrigin(reading: &reader)
         old = try reader.bytes(Int(try reader.integer(UInt32.self, .value)), .value)
         new = try reader.bytes(Int(try reader.integer(UInt32.self, .value)), .value)
     }

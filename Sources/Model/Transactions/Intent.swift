@@ -26,10 +26,13 @@ package final class Intent: Equatable, Sendable {
 
     package let owner: Owner
     package let effect: Effect
+    /// The origin that the change gets in its stream, whichever node applies it. Nil in a table without a stream.
+    package let origin: ChangeOrigin?
 
-    package init(_ effect: Effect, of owner: Owner) {
+    package init(_ effect: Effect, of owner: Owner, origin: ChangeOrigin? = nil) {
         self.effect = effect
         self.owner = owner
+        self.origin = origin
     }
 
     package var id: Version { owner.id }
@@ -37,7 +40,7 @@ package final class Intent: Equatable, Sendable {
     package var valueBytes: Int { if case .put(let value, _) = effect { value.count } else { 0 } }
 
     package static func == (left: Intent, right: Intent) -> Bool {
-        left.owner == right.owner && left.effect == right.effect
+        left.owner == right.owner && left.effect == right.effect && left.origin == right.origin
     }
 }
 
@@ -91,23 +94,31 @@ extension StoredItem {
 
 // The encoding on disk and between nodes, field sizes in bytes: id (16), age (16), length of the request id (1),
 // request id, effect (1: 0 keep, 1 delete, 2 put, 3 put with an expiry), expiry (8), length of the value (4), value.
+// If the highest bit of the effect is set, an origin follows that byte.
 extension Intent {
     /// An upper bound.
-    var wireBytes: Int { 2 * Version.byteCount + 14 + owner.requestID.count + valueBytes }
+    var wireBytes: Int { 2 * Version.byteCount + 14 + owner.requestID.count + valueBytes + originBytes }
+
+    private var originBytes: Int { origin?.encoded.count ?? 0 }
 
     package func append(to bytes: inout [UInt8]) {
         owner.id.append(to: &bytes)
         owner.age.append(to: &bytes)
         bytes.append(UInt8(owner.requestID.count))
         bytes += owner.requestID
+        bytes.append(effectCode | (origin == nil ? 0 : ChangeOrigin.flag))
+        if let origin { bytes += origin.encoded }
+        guard case .put(let value, let expiry) = effect else { return }
+        expiry.append(to: &bytes)
+        bytes.appendBigEndian(UInt32(value.count))
+        bytes += value
+    }
+
+    private var effectCode: UInt8 {
         switch effect {
-        case .keep: bytes.append(0)
-        case .delete: bytes.append(1)
-        case .put(let value, let expiry):
-            bytes.append(expiry == .never ? 2 : 3)
-            expiry.append(to: &bytes)
-            bytes.appendBigEndian(UInt32(value.count))
-            bytes += value
+        case .keep: 0
+        case .delete: 1
+        case .put(_, let expiry): expiry == .never ? 2 : 3
         }
     }
 
@@ -124,10 +135,12 @@ extension WireReader {
         let age = try version()
         let length = try count(UInt8.self, .value, limit: WireLimits.requestIDBytes, eachBytes: 1)
         let owner = Intent.Owner(id: id, age: age, requestID: try bytes(length, .value))
-        let effect = try flags(known: 3)
-        guard effect >= 2 else { return Intent(effect == 0 ? .keep : .delete, of: owner) }
+        let effectAndFlag = try flags(known: 3 | ChangeOrigin.flag)
+        let effect = effectAndFlag & ~ChangeOrigin.flag
+        let origin = effect == effectAndFlag ? nil : try ChangeOrigin(reading: &self)
+        guard effect >= 2 else { return Intent(effect == 0 ? .keep : .delete, of: owner, origin: origin) }
         let expiry = effect == 2 ? .never : Expiry(milliseconds: try wallMilliseconds())
         let valueBytes = Int(try integer(UInt32.self, .value))
-        return Intent(.put(try bytes(valueBytes, .value), expiry), of: owner)
+        return Intent(.put(try bytes(valueBytes, .value), expiry), of: owner, origin: origin)
     }
 }

@@ -31,6 +31,11 @@ struct WireReader {
         return Array(copying: bytes.span.extracting(offset..<(offset + count)))
     }
 
+    mutating func pass(_ count: Int, _ field: WireField) throws(WireError) {
+        guard count <= remaining else { throw .cutShort(field, offset: offset) }
+        offset += count
+    }
+
     /// Returns the bytes that were read from the offset `start` on.
     func bytes(since start: Int) -> [UInt8] { Array(copying: bytes.span.extracting(start..<offset)) }
 

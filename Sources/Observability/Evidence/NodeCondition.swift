@@ -76,6 +76,8 @@ package struct NodeCondition: Codable, Equatable, Sendable {
     package var memoryForecast: String?
     /// The changes of the last half hour that still hold. The history has them as events, and not in its samples.
     package var changes: [WorkloadChange]?
+    /// By the name `TABLE/NAME`. The history has them as events, and not in its samples.
+    package var triggers: [String: TriggerTrouble]?
     package var idleOptions: [IdleOption] = []
     package var unsafeSettings: [String] = []
 

@@ -3,7 +3,7 @@
 extension MetricFamily {
     static let triggers: [MetricFamily] = [
         triggerLag, triggerStopped, triggerUnknown, triggerRetries, triggerSavedBatches, triggerInvocationFailures,
-        triggerRecords,
+        triggerRecords, triggerLoopRounds,
     ]
 
     package static let triggerLag: MetricFamily = gauge(
@@ -23,6 +23,10 @@ extension MetricFamily {
     package static let triggerSavedBatches: MetricFamily = gauge(
         "hedgehog_trigger_saved_batches", "Batches that were given up, and wait to be resent or deleted.",
         labels: ["trigger"])
+    package static let triggerLoopRounds: MetricFamily = gauge(
+        "hedgehog_trigger_loop_rounds",
+        "How many invocations in a row have each caused the next, from 16 up to 255; 0 if the last minute had no such "
+            + "loop.", labels: ["trigger"])
     package static let triggerInvocationFailures: MetricFamily = counter(
         "hedgehog_trigger_failures_total", "Invocations and starts of the handler that have failed.",
         labels: ["trigger"])

@@ -30,7 +30,14 @@ package struct AWSTraceHeader: Equatable, Sendable {
     }
 
     /// The root as AWS writes it.
-    package var rootText: String {
+    package var rootText: String { Self.text(ofRoot: root) }
+
+    /// Returns a header with all three fields, which X-Ray's SDKs need.
+    package static func text(root: TraceID, parent: SpanID, isSampled: Bool) -> String {
+        "Root=\(text(ofRoot: root));Parent=\(parent.rawValue.hex);Sampled=\(isSampled ? 1 : 0)"
+    }
+
+    private static func text(ofRoot root: TraceID) -> String {
         var digits: [UInt8] = []
         root.append(to: &digits)
         return "1-\(String(decoding: digits[..<8], as: UTF8.self))-\(String(decoding: digits[8...], as: UTF8.self))"

@@ -1,23 +1,22 @@
-/// Counts the requests that this node has recorded in each trace of an `AWSTraceHeader`. A job may send one root with
-/// all its requests. [Without a limit: it makes a trace that Tempo refuses.]
+/// Counts how often each recent trace was continued, so that none grows without bound.
 ///
 /// A root takes the slot of an earlier one, whose count then begins again. With the default budget, that happens to a
-/// root after about 40 seconds without a recorded request.
+/// root after about 40 seconds in which it was not counted.
 package struct RootCounts: Sendable {
-    package static let requestsPerRoot: Int = 100
     private static let slots: UInt64 = 4_096
 
-    private var counts: [UInt64: (root: TraceID, requests: Int)] = [:]
+    private let limit: Int
+    private var counts: [UInt64: (root: TraceID, uses: Int)] = [:]
 
-    package init() {}
+    package init(limit: Int) { self.limit = limit }
 
-    package func isFull(_ root: TraceID) -> Bool { requests(of: root) >= Self.requestsPerRoot }
+    package func isFull(_ root: TraceID) -> Bool { uses(of: root) >= limit }
 
-    package mutating func count(_ root: TraceID) { counts[Self.slot(of: root)] = (root, requests(of: root) + 1) }
+    package mutating func count(_ root: TraceID) { counts[Self.slot(of: root)] = (root, uses(of: root) + 1) }
 
-    private func requests(of root: TraceID) -> Int {
+    private func uses(of root: TraceID) -> Int {
         guard let entry = counts[Self.slot(of: root)], entry.root == root else { return 0 }
-        return entry.requests
+        return entry.uses
     }
 
     private static func slot(of root: TraceID) -> UInt64 { root.low % slots }

@@ -130,6 +130,7 @@ extension SpanRecord.Kind {
         case .internal: "internal"
         case .server: "server"
         case .client: "client"
+        case .consumer: "consumer"
         }
     }
 }

@@ -6,6 +6,7 @@ package struct SpanRecord: Sendable {
         case `internal` = 1
         case server
         case client
+        case consumer = 5
     }
 
     package enum Status: Equatable, Sendable {

@@ -1,7 +1,7 @@
 extension Route {
     /// The routes for tables.
     package enum Table: CaseIterable, Sendable {
-        case all, one, changes
+        case all, one, changes, streamChanges, invocations
     }
 }
 
@@ -44,6 +44,22 @@ extension Route.Table {
                     OpenAPIEntry(
                         id: "getChanges", summary: "Follow the changes of a table", answer: .changes,
                         failures: [.conflict, .gone], requestFields: ["Last-Event-ID"])))
+        case .streamChanges:
+            RouteDefinition(
+                "/api/v1/tables/{name}/stream/changes", traits: .needsCluster,
+                RouteMethod(
+                    .get, needs: .role(.read), countsAs: .changes, query: ["key", "limit", "before"], isStrong: true,
+                    OpenAPIEntry(
+                        id: "getStreamChanges", summary: "List the latest changes of an item or a table, with origins",
+                        answer: .streamChanges, failures: [.conflict])))
+        case .invocations:
+            RouteDefinition(
+                "/api/v1/tables/{name}/stream/invocations", traits: .needsCluster, body: .batch,
+                RouteMethod(
+                    .post, needs: .role(.write), countsAs: .debug,
+                    OpenAPIEntry(
+                        id: "reportInvocations", summary: "Report the spans of a trigger's runner", body: .invocations,
+                        answer: .object)))
         }
     }
 }

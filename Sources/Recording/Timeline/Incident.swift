@@ -19,6 +19,8 @@ struct Incident: Sendable {
     var isFolded: Bool = false
     /// The members whose equal incidents this one stands for.
     var otherNodes: [String] = []
+    /// The last error and key of its trigger, as far as the reader may see keys.
+    var keys: [String: String] = [:]
 
     init(_ finding: Finding, during spell: IncidentSearch.Spell) {
         range = spell.range
@@ -43,7 +45,8 @@ struct Incident: Sendable {
         let reach = range.widened(
             before: TimelineLimits.noticingMilliseconds, after: TimelineLimits.interruptionMilliseconds)
         guard reach.contains(other.range.lowerBound), reach.contains(other.range.upperBound) else { return false }
-        return finding.explains(other.finding) || (finding.node == nil && finding.code == other.finding.code)
+        let isSame = finding.code == other.finding.code && finding.trigger == other.finding.trigger
+        return finding.explains(other.finding) || (finding.node == nil && isSame)
     }
 
     /// Whether another member had the same fault at about the same time.
@@ -67,6 +70,7 @@ struct Incident: Sendable {
         json.member("code", finding.code)
         json.member("severity", finding.severity.rawValue)
         if let node = finding.node { json.member("node_id", node) }
+        if !keys.isEmpty { json.member("keys") { TimelineEvent.write(keys, to: &$0) } }
         json.member("ongoing", isOngoing)
         if isFolded { json.member("folded", true) }
         if isExamined {

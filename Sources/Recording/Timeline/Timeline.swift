@@ -41,6 +41,7 @@ package struct Timeline: Sendable {
             incidents[index].range = span.clamped(to: range)
         }
         fold()
+        foldTriggerTroubles()
     }
 
     /// The notice with which a healthy verdict mentions the latest of the worst incidents.
@@ -115,7 +116,7 @@ package struct Timeline: Sendable {
         }
         for incident in open.values { all.add(incident, at: incident.range.upperBound) }
         func order(_ incident: Incident) -> (UInt64, String, String) {
-            (incident.range.lowerBound, incident.finding.code, incident.finding.node ?? "")
+            (incident.range.lowerBound, incident.finding.code, incident.finding.node ?? incident.finding.trigger ?? "")
         }
         incidents = all.oldestFirst.sorted { order($0) < order($1) }
         gaps += doubts.suffix(TimelineLimits.gapsOfMember).map { .notExamined($0.clamped(to: search.range)) }
@@ -146,6 +147,22 @@ package struct Timeline: Sendable {
             incidents[first].otherNodes.append(incident.finding.node ?? "")
             if incident.isOngoing { incidents[first].isOngoing = true }
             incidents[index].isFolded = true
+        }
+    }
+
+    /// Gives the incident of a trigger the error and the key from its latest event.
+    private mutating func foldTriggerTroubles() {
+        let troubles = events.indices.filter { events[$0].kind == RecordedEvent.triggerTroubleKind }
+            .sorted { events[$0].milliseconds < events[$1].milliseconds }
+        for (index, incident) in incidents.enumerated() {
+            guard let trigger = incident.finding.trigger else { continue }
+            let margin = TimelineLimits.noticingMilliseconds
+            let reach = incident.range.widened(before: margin, after: margin)
+            for place in troubles where events[place].fields[RecordedEvent.triggerField] == trigger {
+                guard reach.contains(events[place].milliseconds) else { continue }
+                incidents[index].keys = events[place].keys
+                events[place].isFolded = true
+            }
         }
     }
 

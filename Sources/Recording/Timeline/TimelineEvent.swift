@@ -62,7 +62,7 @@ struct TimelineEvent: Codable, Sendable {
         json.member("keys") { Self.write(keys, to: &$0) }
     }
 
-    private static func write(_ texts: [String: String], to json: inout JSONWriter) {
+    static func write(_ texts: [String: String], to json: inout JSONWriter) {
         json.object { json in
             for (name, text) in texts.sorted(by: { $0.key < $1.key }) { json.member(named: name) { $0.text(text) } }
         }

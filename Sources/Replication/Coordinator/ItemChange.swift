@@ -62,7 +62,8 @@ extension ItemChange: RowRule {
         return .write(
             RowEdit(valueBytes: decision.valueBytes) { [lifetime, identity, isExpiry] draft in
                 guard let effect = draft.effect(of: decision, with: lifetime) else { return nil }
-                return draft.recording(draft.row(applying: effect, by: identity), isExpiry: isExpiry)
+                let row = draft.row(applying: effect, by: identity)
+                return draft.recording(row, isExpiry: isExpiry, origin: draft.origin)
             })
     }
 

@@ -32,6 +32,8 @@ final class PendingChange: Operation {
     let limits: Limits
     let context: OperationContext
     let receipts: Receipts
+    /// A copy from the notes of the request, which end when its client leaves.
+    let notedOrigin: ChangeOrigin?
     /// Whether the cluster has a single node, which needs no fence.
     private(set) var isLocal: Bool
     private(set) var replicas: ReplicaSet
@@ -64,6 +66,7 @@ final class PendingChange: Operation {
         self.limits = limits ?? Limits(floor: .zero, deadline: context.scheduler.nextDeadline)
         isLocal = goal.kind == .change && context.roster.record.memberIndexes.count <= 1
         arrivalNanoseconds = context.notebook.now
+        notedOrigin = context.notebook.origin(of: context.trace.ticket)
         receipts = Receipts(for: goal.identity, at: replicas.place, context)
     }
 

@@ -9,6 +9,8 @@ struct RowDraft {
     var table: TableState
     let receipts: Receipts
     let services: OperationServices
+    /// The origin of the change for which the row is drafted; nil in a table without a stream.
+    var origin: ChangeOrigin?
 
     private var time: ClusterTime { services.time }
 

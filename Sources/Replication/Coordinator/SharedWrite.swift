@@ -57,7 +57,9 @@ struct SharedWrite {
             if PlantedFault.refusalBeforeWrite.isPlanted, item != nil { change.finish(answer) }
             return .answer(answer)
         case .write(let edit):
-            guard let result = edit.row(nextDraft) else { return .answer(change.failure(.uncertainTime)) }
+            var draft = nextDraft
+            if table.options.streams?.enabled != nil { draft.origin = origin(of: change) }
+            guard let result = edit.row(draft) else { return .answer(change.failure(.uncertainTime)) }
             item = result
             version = version.nextShared
             computedBytes += result.payloadBytes - (present?.outbox?.bytes ?? 0)
@@ -65,6 +67,11 @@ struct SharedWrite {
             if let receive = change.goal.onSuccessor { successor = (receive, nextDraft) }
             return .answer(.written(result, replaced: present?.live))
         }
+    }
+
+    /// [With the origin of the first change: each edit of a busy item is ascribed to whoever has come first.]
+    private func origin(of change: PendingChange) -> ChangeOrigin? {
+        PlantedFault.originOfFirstChange.isPlanted ? group.changes.first?.origin : change.origin
     }
 
     /// Gives the rest of the block of versions to the change that has made the last edit. Nobody else writes within the

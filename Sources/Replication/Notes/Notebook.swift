@@ -19,6 +19,8 @@ package final class Notebook {
         var notes: RequestNotes = RequestNotes()
         /// The notes of the shared write in which the request takes part now, and since when it does.
         var shared: (ticket: NotesTicket, since: UInt64) = (.none, 0)
+        /// Nil unless the request writes to a table with a stream.
+        var origin: ChangeOrigin?
     }
 
     private static let slowSyncNanoseconds: UInt64 = 10_000_000
@@ -79,6 +81,7 @@ package final class Notebook {
         guard let slot = slot(ticket) else { return }
         slots[slot].generation &+= 1
         slots[slot].shared.ticket = .none
+        if case .some = slots[slot].origin { slots[slot].origin = nil }
         freeSlots.append(ticket.slot)
     }
 
@@ -157,6 +160,15 @@ extension Notebook {
         wait.result = result
         slots[slot].notes.add(wait)
     }
+}
+
+// The origin of a request lies here, and not in its `RequestTrace`, which every operation copies many times.
+extension Notebook {
+    package func note(_ origin: ChangeOrigin, in ticket: NotesTicket) {
+        if let slot = slot(ticket) { slots[slot].origin = origin }
+    }
+
+    package func origin(of ticket: NotesTicket) -> ChangeOrigin? { slot(ticket).flatMap { slots[$0].origin } }
 }
 
 // Changes of one item share their calls to the replicas. Their group has notes of its own, which each of them copies.

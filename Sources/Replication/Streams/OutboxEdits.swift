@@ -2,9 +2,21 @@
 extension RowDraft {
     /// Returns `row` with an entry for its change if the table has a stream. The change and its entry are one write.
     /// [Otherwise: a crash between two writes loses the record.]
-    func recording(_ row: StoredItem, isExpiry: Bool) -> StoredItem {
+    func recording(_ row: StoredItem, isExpiry: Bool, origin: ChangeOrigin?) -> StoredItem {
         guard let stream = table.options.streams?.enabled else { return row }
-        return row.recording(changeFrom: base, in: stream, isExpiry: isExpiry)
+        return row.recording(changeFrom: base, in: stream, isExpiry: isExpiry, origin: origin)
+    }
+}
+
+extension PendingChange {
+    /// Nil for the node's own work. The client is missing if the request had ended before the change began, or if this
+    /// node has learned of the stream only from the replicas.
+    var origin: ChangeOrigin? {
+        // [Otherwise: a member of an earlier release cannot decode the row, and refuses the write.]
+        guard context.roster.record.level >= .origins || PlantedFault.originBelowLevel.isPlanted,
+            !context.trace.requestID.isEmpty
+        else { return nil }
+        return notedOrigin ?? ChangeOrigin(.request, context.trace, client: [], round: 0)
     }
 }
 

@@ -29,7 +29,8 @@ extension IntentPlacement: RowRule {
         if let backlog = StreamBacklog(in: row, isBulk: false) { return .wait(backlog) }
         return .write(
             RowEdit(valueBytes: decision.valueBytes) { [owner, lifetime] draft in
-                draft.effect(of: decision, with: lifetime).map { draft.rewrittenRow(with: Intent($0, of: owner)) }
+                guard let effect = draft.effect(of: decision, with: lifetime) else { return nil }
+                return draft.rewrittenRow(with: Intent(effect, of: owner, origin: draft.origin))
             })
     }
 

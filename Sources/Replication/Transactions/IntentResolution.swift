@@ -16,6 +16,9 @@ struct IntentResolution: RowRule {
     func resolvedRow(_ draft: RowDraft) -> StoredItem {
         let effect = commits ? draft.base?.intent?.effect ?? .keep : .keep
         let row = draft.row(applying: effect, by: effect == .keep ? .rewrite : OperationIdentity(ofTransaction: id))
-        return PlantedFault.transactionUnrecorded.isPlanted ? row : draft.recording(row, isExpiry: false)
+        if PlantedFault.transactionUnrecorded.isPlanted { return row }
+        // [With the draft's origin: the change is ascribed to a reader that has finished a dead node's transaction.]
+        let origin = PlantedFault.originOfResolver.isPlanted ? draft.origin : draft.base?.intent?.origin
+        return draft.recording(row, isExpiry: false, origin: origin)
     }
 }

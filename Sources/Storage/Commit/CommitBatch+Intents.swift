@@ -5,6 +5,9 @@ internal import Model
 extension CommitBatch {
     /// Returns a refusal if the store could not get the format that a row needs.
     mutating func raiseFormat(of database: Database, for item: StoredItem, in table: TableID) -> WriteResult? {
+        if item.isUnfinished || table == streamTable, let refusal = raiseFormat(of: database, forOriginsIn: item) {
+            return refusal
+        }
         guard item.isUnfinished || table == recordTable, !hasIntentFormat else {
             return item.needsTableOptionsLevel ? raiseFormat(of: database) : nil
         }
@@ -12,6 +15,16 @@ extension CommitBatch {
             return refusal(after: StoreError(error))
         }
         hasIntentFormat = true
+        return nil
+    }
+
+    /// Requires: the row has an intent or an outbox, or is the head or a page of a stream.
+    private mutating func raiseFormat(of database: Database, forOriginsIn item: StoredItem) -> WriteResult? {
+        guard !hasOriginFormat, item.isUnfinished ? item.hasOrigin : item.holdsRecordWithOrigin() else { return nil }
+        do throws(RocksFailure) { try database.raiseFormatForOrigins() } catch {
+            return refusal(after: StoreError(error))
+        }
+        hasOriginFormat = true
         return nil
     }
 

@@ -8,7 +8,7 @@ extension CommitBatch {
     mutating func judge(_ write: ReplicaWrite, against state: CommitState, in database: Database) -> WriteResult {
         if let refusal = refusal(of: write.place, against: state) { return refusal }
         let header = EntryHeader(of: write.item)
-        if !header.isPlain || write.table == recordTable,
+        if !header.isPlain || write.table == recordTable || write.table == streamTable,
             let refusal = raiseFormat(of: database, for: write.item, in: write.table)
         { return refusal }
         let address = ItemAddress(table: write.table, key: write.key)

@@ -30,6 +30,8 @@ struct CommitBatch {
     var headersReadAhead: [ItemAddress: EntryHeader?] = [:]
     /// Whether this process has made sure that the store has the format for intents.
     var hasIntentFormat: Bool = false
+    var hasOriginFormat: Bool = false
+    let streamTable: TableID = TableState.streams.id
     let recordTable: TableID = TableState.transactions.id
     let archiveTable: TableID = TableState.archive.id
     var indexSizes: IndexSizes = IndexSizes()

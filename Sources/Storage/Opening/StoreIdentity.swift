@@ -18,7 +18,9 @@ extension StoreIdentity {
     /// A store gets this format with its first table option, expiry or receipt. Until then release 0.1.0 can open it.
     static let secondaryFormat: UInt32 = 4
     /// A store gets this format with its first intent or commit record.
-    static let supportedFormat: UInt32 = 5
+    static let intentFormat: UInt32 = 5
+    /// A store gets this format with the first origin of a change.
+    static let supportedFormat: UInt32 = 6
     static let readableFormats: ClosedRange<UInt32> = 1...supportedFormat
 
     /// Checks that the data directory belongs to this node and has the given number of partitions; in a new directory,
@@ -102,6 +104,11 @@ extension Database {
     }
 
     func raiseFormatForIntents() throws(RocksFailure) {
+        try raiseFormat()
+        try store(format: max(format, StoreIdentity.intentFormat))
+    }
+
+    func raiseFormatForOrigins() throws(RocksFailure) {
         try raiseFormat()
         try store(format: StoreIdentity.supportedFormat)
     }

@@ -1,3 +1,5 @@
+internal import OTLPClient
+
 /// Sends the values of all metrics to a collector at regular intervals, for sites where nothing scrapes the metrics
 /// page. Only the event loop may use it.
 ///

@@ -1,3 +1,5 @@
+internal import OTLPClient
+
 #if canImport(Glibc)
 internal import Glibc
 #else
@@ -17,8 +19,7 @@ package final class Tracing {
     private let metricsExport: MetricsExport?
 
     package init(
-        _ settings: TracingSettings, nodeID: NodeID, loop: EventLoop, workers: WorkQueue, log: NodeLog,
-        registry: MetricRegistry
+        _ settings: TracingSettings, nodeID: NodeID, workers: WorkQueue, log: NodeLog, registry: MetricRegistry
     ) {
         self.settings = settings
         causeBudget = CauseBudget(settings)
@@ -27,23 +28,16 @@ package final class Tracing {
             sampler: settings.sampler, budget: TraceBudget(perSecond: settings.maximumTracesPerSecond),
             limits: settings.limits, random: IdentifierGenerator(seededBy: &system),
             monotonicNanoseconds: EventLoop.monotonicNanoseconds, wallNanoseconds: EventLoop.wallNanoseconds)
-        let resource = TraceResource(Self.facts(nodeID), settings)
-        let makeExport = {
-            (signal: TelemetrySignal, destination: TracingSettings.Destination, batching: TracingSettings.Batching)
-                -> TelemetryExport? in
-            ExportRoute(destination, log: log, loop: loop).map { route in
-                TelemetryExport(
-                    batching, over: route, resource: resource, loop: loop, workers: workers,
-                    report: ExportReport(
-                        on: signal, metrics: TracingMetrics(registry: registry, signal: signal), log: log,
-                        logsProblems: settings.logsProblems, destination: destination.name, loop: loop))
-            }
+        let process = ExportingProcess(
+            resource: TraceResource(Self.facts(nodeID), settings), workers: workers, registry: registry,
+            print: log.spans, warn: { if settings.logsProblems { log.warn($0, $1) } })
+        export = TelemetryExport(.traces, to: settings.destination, settings.batching, in: process)
+        logExport = settings.logsCollector.flatMap {
+            TelemetryExport(.logs, to: .collector($0), settings.logBatching, in: process)
         }
-        export = makeExport(.traces, settings.destination, settings.batching)
-        logExport = settings.logsCollector.flatMap { makeExport(.logs, .collector($0), settings.logBatching) }
-        metricsExport = settings.metricsCollector.flatMap { makeExport(.metrics, .collector($0), .metrics) }.map {
-            MetricsExport($0, of: registry, every: settings.metricsIntervalMilliseconds, workers)
-        }
+        metricsExport = settings.metricsCollector
+            .flatMap { TelemetryExport(.metrics, to: .collector($0), .metrics, in: process) }
+            .map { MetricsExport($0, of: registry, every: settings.metricsIntervalMilliseconds, workers) }
         if let logExport { log.exportRecord = { [weak logExport] in logExport?.add($0) } }
         // The callbacks for ended spans and for the metrics page hold unowned references to the tracing object and its
         // span export, to avoid reference cycles. That is safe: only the event loop calls them, and the node holds the
@@ -60,7 +54,7 @@ package final class Tracing {
     /// The default address for spans, if there is no sign that anybody expects them there.
     package var presumedCollector: String? {
         guard case .collector(let collector) = settings.destination, !settings.hasGivenEndpoint else { return nil }
-        return export?.report.hasReachedCollector == true ? nil : collector.url
+        return export?.hasReachedCollector == true ? nil : collector.url
     }
 
     /// Whether the metrics page includes exemplars, which link a metric sample to a recorded trace.
@@ -80,6 +74,11 @@ package final class Tracing {
     package func exportRetroactive(_ span: SpanRecord) {
         tracer.countRetroactiveSpan()
         export?.add(span)
+    }
+
+    /// Stores the span of another program for `hedgehogctl trace`. That program exports it itself.
+    package func keep(foreign span: SpanRecord) {
+        if !settings.isDisabled { recent.append(span) }
     }
 
     /// Sends the spans and log records that still wait for export, before the node stops, and then closes the exports.
@@ -137,16 +136,5 @@ extension CauseBudget {
     fileprivate init(_ settings: TracingSettings) {
         let cap = settings.maximumTracesPerSecond
         self.init(perSecond: cap > 0 ? cap : ObservabilityLimits.exportQueueFullTracesPerSecond)
-    }
-}
-
-extension ExportRoute {
-    fileprivate init?(_ destination: TracingSettings.Destination, log: NodeLog, loop: EventLoop) {
-        switch destination {
-        case .collector(let settings):
-            self = .collector(CollectorClient(settings, version: Build.version, loop: loop))
-        case .console: self = .console(log)
-        case .nowhere: return nil
-        }
     }
 }

@@ -14,6 +14,11 @@ package struct LaneReport: Equatable, Sendable {
     var failures: Int = 0
     var savedBatches: Int = 0
     var lastError: String = ""
+    /// These four are as in `TriggerState`.
+    var failingKey: String = ""
+    var failingRecords: Int = 0
+    var loopRounds: Int = 0
+    var loopKey: String = ""
     /// How often the lane has found a stored state that is not its runner's.
     var doubts: Int = 0
 }

@@ -47,6 +47,7 @@ package struct TriggerLane: Sendable {
     private var latest: (createdSeconds: Int?, readAtMilliseconds: UInt64) = (nil, 0)
     private var windowEndMilliseconds: UInt64 = 0
     private var pauseEndMilliseconds: UInt64 = 0
+    private var loopEndMilliseconds: UInt64 = 0
     /// Whether the last request has failed.
     private var isCutOff: Bool = false
 
@@ -138,6 +139,8 @@ package struct TriggerLane: Sendable {
 
     /// The records have not reached the handler, so this uses none of their retries.
     package mutating func didFailToPrepareHandler(_ error: String, at now: RunnerTime) {
+        report.failingKey = ""
+        report.failingRecords = 0
         noteFailure(error, isRepetition: true, at: now)
     }
 
@@ -162,10 +165,20 @@ package struct TriggerLane: Sendable {
         beginSaving(queue.next(atSeconds: 0).records.suffix(ignored), of: count, reason: reason)
     }
 
-    /// The first `done` records have succeeded.
-    package mutating func didFailToDeliver(_ error: String, done: Int, at now: RunnerTime) {
+    /// Notes the round of an invocation, and the key of its first record. Returns whether a loop has begun with it.
+    package mutating func note(round: Int, key: @autoclosure () -> String, at now: RunnerTime) -> Bool {
+        guard round >= TriggerLimits.loopRounds else { return false }
+        report.loopKey = key()
+        loopEndMilliseconds = now.steadyMilliseconds + TriggerLimits.loopMilliseconds
+        return exchange(&report.loopRounds, with: round) == 0
+    }
+
+    /// The first `done` records have succeeded, and `key` is that of the next one.
+    package mutating func didFailToDeliver(_ error: String, done: Int, key: String = "", at now: RunnerTime) {
         let count: Int = endDelivery()
         precondition(done < count, "a batch has failed after its last record")
+        report.failingKey = key
+        report.failingRecords = count - done
         queue.fail(after: PlantedFault.failedRecordsPassed.isPlanted && done > 0 ? count - 1 : done)
         if done > 0 { report.failuresInRow = 0 }
         report.records += done
@@ -228,6 +241,10 @@ package struct TriggerLane: Sendable {
         precondition(position >= report.position, "the position of a lane goes back")
         report.position = position
         report.isClosed = isLogClosed && queue.first == nil
+        if now.steadyMilliseconds >= loopEndMilliseconds {
+            report.loopRounds = 0
+            report.loopKey = ""
+        }
         let created: Int? = report.isClosed ? nil : queue.first?.createdSeconds ?? latest.createdSeconds
         // After a wrong clock, a record may be dated in the future. It is at least as old as the last read.
         let readAt: Int = now.clusterSeconds - now.seconds(since: latest.readAtMilliseconds)

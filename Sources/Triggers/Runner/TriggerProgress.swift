@@ -23,7 +23,11 @@ struct TriggerProgress: Sendable {
     /// Returns the lane's previous report.
     mutating func take(_ report: LaneReport, ofShard shard: Int) -> LaneReport {
         precondition(runningLanes.contains(shard), "a lane reports that is not running")
-        if report.failures > lanes[shard].failures { base.lastError = report.lastError }
+        if report.failures > lanes[shard].failures {
+            base.lastError = report.lastError
+            base.failingKey = report.failingKey
+            base.failingRecords = report.failingRecords
+        }
         return exchange(&lanes[shard], with: report)
     }
 
@@ -40,6 +44,9 @@ struct TriggerProgress: Sendable {
         state.position = ([label] + lanes.map { "\($0.position)" }).joined(separator: ",")
         state.dueSeconds = lanes.compactMap(\.dueSeconds).filter { $0 > 0 }.min() ?? 0
         state.failuresInRow = lanes.map(\.failuresInRow).max() ?? 0
+        let deepest: LaneReport? = lanes.max { $0.loopRounds < $1.loopRounds }
+        state.loopRounds = deepest?.loopRounds ?? 0
+        state.loopKey = deepest?.loopKey ?? ""
         for lane in lanes {
             state.records += lane.records
             state.failures += lane.failures

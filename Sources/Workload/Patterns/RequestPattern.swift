@@ -20,4 +20,10 @@ package struct RequestPattern: Hashable, Sendable {
     var withOtherForms: RequestPattern { RequestPattern(operation: operation, table: table, form: "other forms") }
 
     package var text: String { PatternWording.pattern(operation: operation, table: table, index: index, form: form) }
+
+    /// The text within the 255 characters that OpenTelemetry allows for `db.query.summary`.
+    package var summary: String {
+        let text = text
+        return text.utf8.count <= 255 ? text : String(text.unicodeScalars.prefix(252)) + "..."
+    }
 }

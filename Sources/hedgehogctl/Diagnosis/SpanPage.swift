@@ -27,6 +27,9 @@ struct SpanPage: Decodable {
         var start: Int64 { Int64(startNanoseconds) ?? 0 }
         var end: Int64 { Int64(endNanoseconds) ?? 0 }
 
+        /// The name of the trigger whose runner has made the span, and has reported it to `node`.
+        var trigger: String? { self["hedgehog.trigger"] }
+
         subscript(_ key: String) -> String? {
             attributes.first { $0.key == key }?.value.description
         }

@@ -35,6 +35,8 @@ private struct TraceTree {
     private let requests: [String]
     private let children: [String: [SpanPage.Entry]]
     private let began: Int64
+    /// A span that links to several spans of the trace is printed below the first.
+    private var printedLinks: Set<String> = []
     private var grid = Grid([
         .init(title: "START MS", alignment: .right), .init(title: "TOOK MS", alignment: .right),
         .init(title: "NODE"), .init(title: "SPAN"),
@@ -65,7 +67,7 @@ private struct TraceTree {
     }
 
     private var heading: String {
-        let nodes = Set(spans.compactMap(\.node))
+        let nodes = Set(spans.filter { $0.trigger == nil }.compactMap(\.node))
         let took = (spans.map(\.end).max() ?? began) - began
         let counts = "\(spans.count) span\(spans.count == 1 ? "" : "s") on \(nodes.count) "
             + "node\(nodes.count == 1 ? "" : "s"), \(Self.milliseconds(took)) ms"
@@ -74,12 +76,14 @@ private struct TraceTree {
         return (spans.compactMap { $0["hedgehog.cause"] } + lines + [counts, ""]).map { printable($0) + "\n" }.joined()
     }
 
-    private mutating func add(_ span: SpanPage.Entry, depth: Int, isLater: Bool = false) {
+    /// All requests below an invocation are printed, because they are those of its handler.
+    private mutating func add(_ span: SpanPage.Entry, depth: Int, isLater: Bool = false, isInvoked: Bool = false) {
         guard depth < Self.deepest else { return }
         let indent = String(repeating: "  ", count: depth)
         grid.add([
-            Self.milliseconds(span.start - began), Self.milliseconds(span.end - span.start), span.node ?? "",
-            indent + (isLater ? "> " : "") + span.name + Self.facts(span)
+            Self.milliseconds(span.start - began), Self.milliseconds(span.end - span.start),
+            span.trigger ?? span.node ?? "",
+            indent + (isLater ? "> " : "") + span.name + Self.subject(span) + Self.facts(span)
                 + (isLater ? " (trace \(span.traceId))" : ""),
         ])
         for event in span.events {
@@ -88,8 +92,12 @@ private struct TraceTree {
                 indent + "  * " + event.name + Self.listed(event.attributes),
             ])
         }
-        for child in children[span.spanId] ?? [] where belongsToRequests(child) { add(child, depth: depth + 1) }
+        let showsAll = isInvoked || span.trigger != nil
+        for child in children[span.spanId] ?? [] where showsAll || belongsToRequests(child) {
+            add(child, depth: depth + 1, isInvoked: showsAll)
+        }
         for linked in later where linked.links.contains(where: { $0.spanId == span.spanId }) {
+            guard linked.trigger == nil || printedLinks.insert(linked.spanId).inserted else { continue }
             add(linked, depth: depth + 1, isLater: true)
         }
     }
@@ -109,8 +117,21 @@ private struct TraceTree {
         return ids
     }
 
+    /// The path of a DynamoDB request tells nothing, so its operation and table come first.
+    private static func subject(_ span: SpanPage.Entry) -> String {
+        if let records = span["messaging.batch.message_count"], let delay = span["hedgehog.trigger.delay_ms"] {
+            let (batch, write) = records == "1" ? ("1 record", "its") : ("\(records) records", "the first")
+            let round = span["hedgehog.trigger.round"].flatMap { $0 == "1" ? nil : ", round \($0)" } ?? ""
+            return "  \(batch), \(delay) ms after \(write) write\(round)"
+        }
+        guard span["http.route"]?.hasPrefix("DynamoDB.") == true, let operation = span["db.operation.name"] else {
+            return ""
+        }
+        return "  " + [operation, span["db.collection.name"]].compactMap(\.self).joined(separator: " ")
+    }
+
     private static func facts(_ span: SpanPage.Entry) -> String {
-        var text = listed(span.attributes.filter { !omitted.contains($0.key) && !$0.key.hasPrefix("network.") })
+        var text = listed(span.attributes.filter { !omitted.contains($0.key) && !isOmitted(group: $0.key) })
         if span.failed { text += span.failure.map { $0.isEmpty ? "  FAILED" : "  FAILED: \($0)" } ?? "  FAILED" }
         return text
     }
@@ -120,8 +141,12 @@ private struct TraceTree {
     private static let omitted: Set = [
         "hedgehog.node_id", "hedgehog.request_id", "url.scheme", "url.full", "http.route", "server.address",
         "server.port", "client.address", "user_agent.original", "db.system.name", "db.operation.name",
-        "hedgehog.cause", "hedgehog.cause.phase", "hedgehog.cause.node",
+        "hedgehog.cause", "hedgehog.cause.phase", "hedgehog.cause.node", "db.query.summary", "db.response.status_code",
     ]
+
+    private static func isOmitted(group key: String) -> Bool {
+        ["network.", "messaging.", "hedgehog.trigger"].contains(where: key.hasPrefix)
+    }
 
     private static func listed(_ attributes: [SpanPage.Attribute]) -> String {
         attributes.map { "  \(shortened($0.key))=\($0.value)" }.joined()

@@ -10,6 +10,8 @@ final class FeedSources {
     private let session: Session
     /// Whether to go on while all nodes fail. Before the first answer it never does, as the address may be wrong.
     private let keepsTrying: Bool
+    /// Whether to log the change to another node.
+    private let namesNodes: Bool
     private var current: ServerAddress
     private var members: [ServerAddress] = []
     private var mayListMembers: Bool = true
@@ -17,8 +19,11 @@ final class FeedSources {
     private var lastDate: (seconds: UInt64, at: ContinuousClock.Instant)?
 
     /// `waitSeconds` is the longest time for which a request asks its node to wait.
-    init(_ session: Session, keepsTrying: Bool, waitSeconds: Int = ControlLimits.feedWaitSeconds) {
+    init(
+        _ session: Session, keepsTrying: Bool, waitSeconds: Int = ControlLimits.feedWaitSeconds, namesNodes: Bool = true
+    ) {
         self.session = session
+        self.namesNodes = namesNodes
         self.keepsTrying = keepsTrying
         current = session.address
         let answerMilliseconds: Int = session.timeoutMilliseconds ?? ControlLimits.readTimeoutMilliseconds
@@ -62,7 +67,7 @@ final class FeedSources {
     private func answer(to call: Call, at node: ServerAddress, announces: Bool) throws -> ClientResponse {
         let result = Result { try session.answer(to: call, at: node) }
         if case .failure(let failure as ControlFailure) = result, Self.isTransient(failure) { throw failure }
-        if announces { Output.complain("going on at \(node)") }
+        if announces, namesNodes { Output.complain("going on at \(node)") }
         current = node
         let response: ClientResponse = try result.get()
         let date = Array((response.headers["Date"] ?? "").utf8)

@@ -3,6 +3,12 @@ internal import Control
 
 /// Reads one of the four logs of a stream: a shard, then its child, and so on. A failed read may be repeated.
 final class StreamLog {
+    struct Page {
+        let records: [ArraySlice<UInt8>]
+        /// One for each record. Empty unless they were asked for, and the node knows origins.
+        let origins: [ChangeOrigin?]
+    }
+
     /// The number of the next record; nil for the end of the log, and 0 for its oldest record.
     private(set) var next: UInt64?
     /// Whether the stream is disabled, and this log is read to its end.
@@ -10,11 +16,14 @@ final class StreamLog {
     private let shard: Int
     private let arn: String
     private let sources: FeedSources
+    /// The further header lines of GetRecords.
+    private let headerLines: [String]
     /// The shard that is being read; nil until it is looked up.
     private var segment: SegmentName?
     private var iterator: String?
 
-    init(_ shard: Int, of place: StreamPlace, _ sources: FeedSources) {
+    init(_ shard: Int, of place: StreamPlace, _ sources: FeedSources, asksForOrigins: Bool = false) {
+        headerLines = asksForOrigins ? ["X-Stream-Origins: true"] : []
         self.shard = shard
         self.sources = sources
         arn = place.arn
@@ -27,7 +36,7 @@ final class StreamLog {
     }
 
     /// Reads one page with records, or up to the end of the log. The position moves after `take` has returned.
-    func read(_ take: ([ArraySlice<UInt8>]) throws -> Void) throws {
+    func read(_ take: (Page) throws -> Void) throws {
         var mayLocateAgain = true
         while true {
             do {
@@ -65,13 +74,15 @@ final class StreamLog {
     }
 
     /// Returns false if the page was empty, and the last of a shard that has a child.
-    private func readPage(_ take: ([ArraySlice<UInt8>]) throws -> Void) throws -> Bool {
+    private func readPage(_ take: (Page) throws -> Void) throws -> Bool {
         if iterator == nil { try begin() }
-        let page = try sources.askStreams("GetRecords") { $0.member("ShardIterator", iterator ?? "") }
+        let page = try sources.askStreams("GetRecords", with: headerLines) {
+            $0.member("ShardIterator", iterator ?? "")
+        }
         guard let records = page["Records"].flatMap({ jsonElements(of: $0) }) else {
             throw ControlFailure.invalidAnswer("it is no page of a stream")
         }
-        try take(records)
+        try take(Page(records: records, origins: page.objects("Origins").map(ChangeOrigin.init(json:))))
         let lastChange = JSONMembers(JSONMembers(records.last ?? [])["dynamodb"] ?? [])
         if let last = SequenceNumber(lastChange.text("SequenceNumber")) { next = last.record + 1 }
         if let following = page["NextShardIterator"].flatMap(jsonString) {

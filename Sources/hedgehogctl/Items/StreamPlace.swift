@@ -45,8 +45,11 @@ struct StreamPlace: Sendable {
 }
 
 extension FeedSources {
-    func askStreams(_ operation: String, _ members: (inout JSONWriter) -> Void) throws -> JSONMembers {
+    func askStreams(
+        _ operation: String, with headerLines: [String] = [], _ members: (inout JSONWriter) -> Void
+    ) throws -> JSONMembers {
         var call = Call.dynamo(operation, service: "DynamoDBStreams", members)
+        call.headerLines += headerLines
         call.onlyReads = true
         return JSONMembers(try answer(to: call)[...])
     }

@@ -52,7 +52,7 @@ final class StreamWatch {
         let ends = command.noFollow ? try logs.map { try $0.end() } : nil
         var saved: String?
         while !session.output.isClosed {
-            for log in logs where !log.isClosed { try log.read(show) }
+            for log in logs where !log.isClosed { try log.read { try show($0.records) } }
             try session.output.flush()
             place.numbers = logs.map(\.next)
             let hasAdvanced = exchange(&saved, with: place.token) != place.token

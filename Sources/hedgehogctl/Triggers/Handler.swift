@@ -1,6 +1,7 @@
 internal import Control
 internal import HTTP
 internal import HTTPServer
+internal import Observability
 internal import Reactor
 internal import Triggers
 
@@ -14,6 +15,14 @@ final class Handler {
         case failed(String, done: Int = 0)
         /// The runner has ended the invocation for a reason of its own.
         case abandoned
+
+        var error: String? {
+            switch self {
+            case .handled: nil
+            case .failed(let error, _): error
+            case .abandoned: "the runner was paused or cut off"
+            }
+        }
     }
 
     struct StartFailure: Error, CustomStringConvertible {
@@ -59,10 +68,19 @@ final class Handler {
     var isReady: Bool { current.map { $0.api.isReady && !$0.process.hasEnded } ?? false }
 
     /// Requires: `prepare` has just returned true, or `isReady`.
-    func handle(_ batch: ArraySlice<LambdaRecord>, while mayRun: () -> Bool) -> Outcome {
+    func handle(_ batch: ArraySlice<LambdaRecord>, while mayRun: () -> Bool) -> (outcome: Outcome, round: Int) {
+        let running: InvocationTracer.Running = trigger.tracer.begin(batch)
+        let outcome: Outcome = invoke(batch, traceHeader: running.place.header, while: mayRun)
+        trigger.tracer.end(running, error: outcome.error)
+        return (outcome, Int(running.place.round))
+    }
+
+    private func invoke(_ batch: ArraySlice<LambdaRecord>, traceHeader: String, while mayRun: () -> Bool) -> Outcome {
         guard let (process, _, api) = current else { preconditionFailure("no handler was prepared") }
         let seconds: Int = trigger.timeoutSeconds
-        api.invoke(LambdaRecord.event(of: batch), functionARN: trigger.functionARN, timeoutSeconds: seconds)
+        api.invoke(
+            LambdaRecord.event(of: batch), functionARN: trigger.functionARN, timeoutSeconds: seconds,
+            traceHeader: traceHeader)
         var isAllowed: Bool = true
         var checkedAt: ContinuousClock.Instant = .now
         var wasPaused: Bool = false

@@ -20,7 +20,19 @@ struct ListTriggersCommand: ParsableCommand {
 
         var status: String {
             if watch.state.runner.isEmpty || watch.isStopped { return "stopped" }
-            return watch.state.failuresInRow > 0 ? "failing" : "running"
+            if watch.state.failuresInRow > 0 { return "failing" }
+            return watch.loopRounds > 0 ? "looping" : "running"
+        }
+
+        /// The sentence below the list; nil if nothing is wrong.
+        var trouble: String? {
+            let state: TriggerState = watch.state
+            if !state.endedBy.isEmpty { return state.endedBy }
+            if state.failuresInRow > 0 {
+                return state.lastError + (state.failingKey.isEmpty ? "" : " (from the key \(state.failingKey) on)")
+            }
+            guard watch.loopRounds > 0 else { return nil }
+            return "a loop of \(state.loopRounds) rounds, last on the key \(state.loopKey)"
         }
 
         /// Whether only a change of the item can show that its runner is alive.
@@ -104,8 +116,7 @@ struct ListTriggersCommand: ParsableCommand {
             let lag: String = "\(row.watch.lagSeconds) s"
             let cells: [String] = [row.table, row.name, row.status, lag] + counts + [state.runner]
             grid.add(cells.map(printable))
-            let error: String = state.endedBy.isEmpty && state.failuresInRow > 0 ? state.lastError : state.endedBy
-            if !error.isEmpty { errors += printable("\(row.table)/\(row.name): \(error)") + "\n" }
+            if let trouble = row.trouble { errors += printable("\(row.table)/\(row.name): \(trouble)") + "\n" }
         }
         return rows.isEmpty ? "no triggers\n" : grid.text + errors
     }

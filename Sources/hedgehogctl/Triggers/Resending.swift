@@ -39,7 +39,7 @@ struct Resending {
         while !rest.isEmpty {
             guard try handler.prepare(unless: { Interruption.hasCome }) else { throw ControlFailure.interrupted }
             let batch: ArraySlice<LambdaRecord> = rest.prefix(trigger.policy.batchRecords)
-            switch handler.handle(batch, while: { true }) {
+            switch handler.handle(batch, while: { true }).outcome {
             case .handled(let ignored) where ignored.isEmpty: rest = rest.dropFirst(batch.count)
             case .abandoned: continue
             case .handled: return (rest, "the handler reported records in batchItemFailures")

@@ -53,7 +53,11 @@ struct ResumeTriggerCommand: ParsableCommand {
         let logs: [StreamLog] = place.logs(sources)
         var unread: Int = 0
         for (shard, log) in logs.enumerated() {
-            do { try log.read { unread += $0.count } } catch StreamPlace.Gone.expired { place.numbers[shard] = 0 }
+            do {
+                try log.read { unread += $0.records.count }
+            } catch StreamPlace.Gone.expired {
+                place.numbers[shard] = 0
+            }
         }
         if place.token != position { return place }
         guard unread == 0, logs.allSatisfy(\.isClosed) else {

@@ -29,7 +29,7 @@ final class RuntimeAPI: RequestHandler {
     var isReady: Bool { waiting?.hasInputEnded == false }
 
     /// Requires: `isReady`.
-    func invoke(_ event: [UInt8], functionARN: String, timeoutSeconds: Int) {
+    func invoke(_ event: [UInt8], functionARN: String, timeoutSeconds: Int, traceHeader: String) {
         let id: String = [8, 4, 4, 4, 12].map(randomHexadecimal).joined(separator: "-")
         running = (id, .now + .seconds(timeoutSeconds))
         answer = nil
@@ -37,7 +37,7 @@ final class RuntimeAPI: RequestHandler {
         let lines: [String] = [
             "Content-Type: application/json", "Lambda-Runtime-Aws-Request-Id: \(id)",
             "Lambda-Runtime-Deadline-Ms: \(EventLoop.wallMilliseconds() + UInt64(timeoutSeconds) * 1_000)",
-            "Lambda-Runtime-Invoked-Function-Arn: \(functionARN)", "Lambda-Runtime-Trace-Id: \(Self.newTraceHeader())",
+            "Lambda-Runtime-Invoked-Function-Arn: \(functionARN)", "Lambda-Runtime-Trace-Id: \(traceHeader)",
         ]
         waiting.take()?.respond(status: .ok, fields: lines.flatMap { ($0 + "\r\n").utf8 }, body: event)
     }
@@ -119,14 +119,6 @@ final class RuntimeAPI: RequestHandler {
     private static func words(ofPathIn head: RequestHead) -> [Substring] {
         let path = String(decoding: head.bytes[head.path], as: UTF8.self)
         return path.hasPrefix(root) ? path.dropFirst(root.count).split(separator: "/") : []
-    }
-
-    /// X-Ray's SDKs need all three parts. They send nothing for a trace that is not sampled.
-    private static func newTraceHeader() -> String {
-        let seconds: UInt64 = EventLoop.wallMilliseconds() / 1_000
-        let time: Substring = String(seconds | 1 << 32, radix: 16).suffix(8)
-        let unique: String = randomHexadecimal(digits: 12) + randomHexadecimal(digits: 12)
-        return "Root=1-\(time)-\(unique);Parent=\(randomHexadecimal(digits: 16));Sampled=0"
     }
 
     /// A streamed answer reports an error in its trailers. Go's client sends them empty after a success.

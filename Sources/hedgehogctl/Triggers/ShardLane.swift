@@ -1,3 +1,4 @@
+internal import Attributes
 internal import Base
 internal import Control
 internal import Triggers
@@ -7,6 +8,7 @@ final class ShardLane {
     private let shard: Int
     private let trigger: Trigger
     private let supervisor: Locked<TriggerSupervisor>
+    private let schema: KeySchema
     private let streamARN: String
     private let table: TriggerTable
     private let log: StreamLog
@@ -18,15 +20,16 @@ final class ShardLane {
     private var savingID: String?
 
     init(
-        _ shard: Int, of place: StreamPlace, _ trigger: Trigger, _ supervisor: Locked<TriggerSupervisor>,
-        _ session: Session
+        _ shard: Int, of place: StreamPlace, schema: KeySchema, _ trigger: Trigger,
+        _ supervisor: Locked<TriggerSupervisor>, _ session: Session
     ) {
         self.shard = shard
+        self.schema = schema
         self.trigger = trigger
         self.supervisor = supervisor
         streamARN = trigger.arn(ofStream: place.label)
         table = TriggerTable(trigger.name, session)
-        log = StreamLog(shard, of: place, table.sources)
+        log = StreamLog(shard, of: place, table.sources, asksForOrigins: true)
         waiter = LoopWait(session.loop)
         handler = Handler(trigger, waiter)
         lane = TriggerLane(from: log.next ?? 0, policy: trigger.policy, windowSeconds: trigger.windowSeconds)
@@ -59,13 +62,14 @@ final class ShardLane {
 
     private func read() throws {
         try log.read { page in
-            let records = page.compactMap { LambdaRecord($0, region: trigger.region, streamARN: streamARN) }
-            guard records.count == page.count, records.allSatisfy({ $0.number >= log.next ?? 0 }) else {
+            var records = page.records.compactMap { LambdaRecord($0, region: trigger.region, streamARN: streamARN) }
+            guard records.count == page.records.count, records.allSatisfy({ $0.number >= log.next ?? 0 }) else {
                 throw ControlFailure.invalidAnswer("it is no record of the stream that follows the position")
             }
             guard lane.isContinued(by: records) else {
                 throw ControlFailure.invalidAnswer("the records of the stream are out of order")
             }
+            for (index, origin) in zip(records.indices, page.origins) { records[index].origin = origin }
             lane.take(records, at: now, where: trigger.wants)
         }
         lane.didRead(upTo: log.next ?? 0, isClosed: log.isClosed, at: now)
@@ -93,7 +97,9 @@ final class ShardLane {
             lane.didFailToPrepareHandler(error, at: now)
             return logFailure(error)
         }
-        switch handler.handle(batch, while: { permit.allowsHandlers(atMilliseconds: RunnerTime.steadyNow) }) {
+        let (outcome, round) = handler.handle(batch) { permit.allowsHandlers(atMilliseconds: RunnerTime.steadyNow) }
+        if trigger.reportsLoops { note(round: round, of: batch[batch.startIndex]) }
+        switch outcome {
         case .handled(let ignored): lane.didDeliver(ignored: ignored.count, at: now)
         case .abandoned:
             lane.didAbandonDelivery()
@@ -103,9 +109,16 @@ final class ShardLane {
             if Output().isClosed {
                 throw ControlFailure.notCarriedOut("the handler has failed, and its output is closed")
             }
-            lane.didFailToDeliver(error, done: done, at: now)
+            lane.didFailToDeliver(error, done: done, key: batch[batch.startIndex + done].keyText(in: schema), at: now)
             logFailure(error)
         }
+    }
+
+    private func note(round: Int, of record: LambdaRecord) {
+        guard lane.note(round: round, key: record.keyText(in: schema), at: now) else { return }
+        trigger.name.log(
+            "warning: it runs in a loop: \(round) invocations in a row have each caused the next, now on the key "
+                + "\(record.keyText(in: schema)); add a --filter that passes over such changes, or --allow-loops")
     }
 
     private func save(_ records: ArraySlice<LambdaRecord>, reason: String) throws {

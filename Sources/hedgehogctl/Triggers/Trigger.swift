@@ -1,3 +1,6 @@
+internal import Base
+internal import Control
+internal import Observability
 internal import Reactor
 internal import Triggers
 
@@ -7,6 +10,8 @@ struct Trigger: Sendable {
     static let startSeconds: Int = 30
     /// The address on which the Runtime API listens.
     static let runtimeHost: String = "127.0.0.1"
+    /// By this `User-Agent`, nodes tell the runner's own requests from those of applications.
+    static let agent: String = "\(Invocation.runnerAgent)\(Release.version)"
     private static let account: String = "000000000000"
 
     /// These lead to the runner's credentials, or would switch a runtime client to another protocol.
@@ -30,8 +35,18 @@ struct Trigger: Sendable {
     let timeoutSeconds: Int
     let takeoverSeconds: Int
     let takesItemFailures: Bool
+    let reportsLoops: Bool
     /// The runner's own token.
     let token: String?
+    let tracer: InvocationTracer
+
+    /// Opens the session of a further thread.
+    func session(at addresses: [ServerAddress], trusting authorities: String?) throws -> Session {
+        let session = try Session(addresses: addresses, token: token, format: .table)
+        session.authorities = authorities
+        session.agent = Self.agent
+        return session
+    }
 
     var functionARN: String { "arn:aws:lambda:\(region):\(Self.account):function:\(name.name)" }
 

@@ -44,6 +44,7 @@ struct TriggerCommand: ParsableCommand {
     @Flag(help: "Halve a failed batch, until one record is left.") var bisect: Bool = false
     @Flag(help: "Retry from the first record in the answer's batchItemFailures.")
     var reportBatchItemFailures: Bool = false
+    @Flag(help: "Report no loop, because the handler is meant to cause its own records.") var allowLoops: Bool = false
     @Flag(help: "Send the saved batches once more, delete those that succeed, and end.") var resend: Bool = false
     @Option(help: "The region in records and ARNs (AWS_REGION, or us-east-1).") var region: String?
     @Option(
@@ -83,13 +84,18 @@ struct TriggerCommand: ParsableCommand {
             Interruption.watch()
             warnOfSlips()
             let trigger: Trigger = try trigger(token: session.token)
-            if resend { return try Resending(trigger: trigger, session: session).run() }
-            try TriggerRunner(trigger, session).run(since: since)
+            session.agent = Trigger.agent
+            try SpanReporter.run(for: trigger, like: session) {
+                if resend { return try Resending(trigger: trigger, session: session).run() }
+                try TriggerRunner(trigger, session).run(since: since)
+            }
         }
     }
 
     private func warnOfSlips() {
-        let own: [String] = ["--since", "--filter", "--batch-", "--max-re", "--bisect", "--report-batch", "--resend"]
+        let own: [String] = [
+            "--since", "--filter", "--batch-", "--max-re", "--bisect", "--report-batch", "--resend", "--allow-loops",
+        ]
         for word in command where own.contains(where: word.hasPrefix) {
             name.log("warning: \(word) stands after --, so it goes to the handler")
         }
@@ -137,6 +143,7 @@ struct TriggerCommand: ParsableCommand {
         return Trigger(
             name: name, command: command, region: chosenRegion, filters: try filters(), policy: policy,
             windowSeconds: batchWindow ?? 0, timeoutSeconds: handlerTimeout ?? 30, takeoverSeconds: takeover ?? 15,
-            takesItemFailures: reportBatchItemFailures, token: token)
+            takesItemFailures: reportBatchItemFailures, reportsLoops: !allowLoops, token: token,
+            tracer: InvocationTracer(name, environment: ChildProcess.ownEnvironment))
     }
 }

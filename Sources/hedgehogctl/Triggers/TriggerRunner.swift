@@ -1,3 +1,4 @@
+internal import Attributes
 internal import Base
 internal import Control
 internal import Triggers
@@ -22,6 +23,8 @@ final class TriggerRunner {
     private let waiter: LoopWait
     private let timeoutMilliseconds: Int?
     private var outage: Outage
+    /// Nil until the runner is prepared.
+    private var schema: KeySchema?
     private var threads: [WorkerThread] = []
     private var savedCount: SavedBatchCount
     private var isStopRequested: Bool = false
@@ -64,7 +67,7 @@ final class TriggerRunner {
     /// knows of a trigger that was never created.]
     private func prepare(since: String?) throws {
         do {
-            try TriggerStart(trigger: trigger, table: table, waiter: waiter).prepare(since: since)
+            schema = try TriggerStart(trigger: trigger, table: table, waiter: waiter).prepare(since: since)
         } catch let failure as ControlFailure where FeedSources.isTransient(failure) {
             let lacksFile: Bool = session.authorities.map { !FileManager.default.isReadableFile(atPath: $0) } ?? false
             let usesTLS: Bool = session.addresses.allSatisfy { $0.scheme.lowercased() == "https" }
@@ -146,15 +149,15 @@ final class TriggerRunner {
     }
 
     private func startLane(_ shard: Int, of place: StreamPlace) -> WorkerThread {
+        guard let schema else { preconditionFailure("a lane starts before its runner is prepared") }
         let (trigger, supervisor, addresses) = (trigger, supervisor, table.sources.candidates)
         let (authorities, timeout) = (session.authorities, timeoutMilliseconds)
         let thread = WorkerThread { @Sendable in
             do {
-                let session = try Session(addresses: addresses, token: trigger.token, format: .table)
+                let session = try trigger.session(at: addresses, trusting: authorities)
                 defer { session.close() }
-                session.authorities = authorities
                 session.timeoutMilliseconds = timeout
-                try ShardLane(shard, of: place, trigger, supervisor, session).run()
+                try ShardLane(shard, of: place, schema: schema, trigger, supervisor, session).run()
             } catch {
                 let failure: any Error = trigger.name.explained(error)
                 supervisor.withLock { $0.stop(because: failure) }

@@ -9,8 +9,14 @@ struct TriggerStart {
     let table: TriggerTable
     let waiter: LoopWait
 
-    func prepare(since: String?) throws {
-        try checkTable()
+    /// Returns the key of the table.
+    func prepare(since: String?) throws -> KeySchema {
+        let schema: KeySchema = try checkTable()
+        try prepareTrigger(since: since)
+        return schema
+    }
+
+    private func prepareTrigger(since: String?) throws {
         let stored: StoredTrigger? = try table.read()
         var place = try StreamPlace(stored?.state.position ?? since ?? "0", in: trigger.name.table, table.sources)
         try checkFilters(for: place)
@@ -29,15 +35,16 @@ struct TriggerStart {
         trigger.name.log(since == "now" ? "created, for changes from now on" : "created, from the oldest record on")
     }
 
-    private func checkTable() throws {
+    private func checkTable() throws -> KeySchema {
         let name: String = trigger.name.table
         guard let description = try table.sources.response(to: .describe(name), unless: [404]) else {
             throw ControlFailure.notCarriedOut("there is no table \(name); `hedgehogctl list-tables` shows the names")
         }
-        guard DynamoDefinition(description.body) != nil else {
+        guard let definition = DynamoDefinition(description.body) else {
             throw ControlFailure.notCarriedOut(
                 "\(name) is a native table, which has no stream; `hedgehogctl watch` follows its changes")
         }
+        return definition.schema
     }
 
     private func checkHandler() throws {

@@ -63,8 +63,8 @@ import Testing
     func fullRoot() throws {
         let root = try #require(TraceID(high: 1, low: 1))
         let neighbour = try #require(TraceID(high: 2, low: 1))
-        var counts = RootCounts()
-        for _ in 0..<RootCounts.requestsPerRoot {
+        var counts = RootCounts(limit: 100)
+        for _ in 0..<100 {
             #expect(!counts.isFull(root))
             counts.count(root)
         }

@@ -216,6 +216,8 @@ struct Mutants {
         .segmentClosedUnwritten: .streamSegmentsClose, .cutKeepsTurn: .streamSegmentsClose,
         .cutOfEarlierHead: .streamSegmentsClose, .cutByUncertainTime: .streamSegmentsBesideClocks,
         .cutBelowLevel: .streamOfEarlierLevel, .segmentReopenedByLoss: .streamClosingLost,
+        .originBelowLevel: .streamOfEarlierLevel, .originOfFirstChange: .streamOrigins,
+        .originOfResolver: .streamOrigins,
         .recentStepTrimmed: .trimBeforeRepetition, .rewriteTrims: .trimBesideRewrites,
         .trimmedByUncertainTime: .trimWithClockAhead, .trimmedDuringBacklog: .trimAfterSleep,
         .trimmedBelowLevel: .trimAfterUpgrade, .cutNotMarked: .trimHidesAttempt,

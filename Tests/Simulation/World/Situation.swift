@@ -517,6 +517,7 @@ package enum Situation: String, CaseIterable, Sendable {
     case streamSegmentsBesideClocks = "stream-segments-beside-clocks"
     case streamSegmentsExpire = "stream-segments-expire"
     case streamOfEarlierLevel = "stream-of-earlier-level"
+    case streamOrigins = "stream-origins"
     case streamClosingLost = "stream-closing-lost"
     case streamLeaderIdle = "stream-leader-idle"
     case streamWithoutOutboxes = "stream-without-outboxes"

@@ -27,6 +27,7 @@ final class StreamConsumer {
     private(set) var versions: Set<Version> = []
     /// The new images of each item, in order.
     private(set) var images: [ItemKey: [[UInt8]]] = [:]
+    private(set) var origins: [ItemKey: [ChangeOrigin?]] = [:]
     private(set) var isTrimmed = false
     private(set) var isLost = false
     /// False if writes were given up, because the changes from before may then be missing or come twice.
@@ -169,5 +170,6 @@ final class StreamConsumer {
             checker.fail("the old image of record \(number) in shard \(shard) is not the previous new image")
         }
         images[record.key, default: []].append(record.entry.new)
+        origins[record.key, default: []].append(record.entry.origin)
     }
 }

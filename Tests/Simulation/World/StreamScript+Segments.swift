@@ -132,6 +132,7 @@ extension StreamScript {
     func upgrade() {
         restart(other, with: Self.period)
         record(1)
+        _ = base.wait(for: increment(1, as: "before"))
         expectSegments(1, at: other)
         for node in run.nodes {
             node.settings.allowedLevel = .latest
@@ -142,8 +143,10 @@ extension StreamScript {
         base.expect(isOpen, otherwise: "an upgraded cluster closes segments by default")
         restart(other, with: Self.period)
         expectSegments(2, at: other)
+        _ = base.wait(for: increment(1, as: "after"))
         record(2)
         expect([1, 2])
+        expectRequests(["", "after"], of: 1)
     }
 
     func loseClosing() {

@@ -4,7 +4,7 @@ internal import Items
 /// The scripts for streams. The cluster has one partition, so one node leads all shards.
 struct StreamScript {
     let base: IndexScript
-    private let writes: TransactionScript
+    let writes: TransactionScript
     let consumer: StreamConsumer
     let leader: SimulatedNode
     let other: SimulatedNode
@@ -67,6 +67,8 @@ struct StreamScript {
         case .streamOfEarlierLevel: upgrade
         // A single node loses the write that has closed a segment.
         case .streamClosingLost: loseClosing
+        // Three edits of one item run at once, and another node finishes the transaction of a dead one.
+        case .streamOrigins: keepOrigins
         default: nil
         }
     }

@@ -59,12 +59,13 @@ struct TransactionScript {
 
     /// The rules are those of the keys 0, 1 and so on, or from `first` on.
     func begin(
-        _ rules: [NumberRule], from first: Int = 0, token: TransactionToken? = nil, at node: SimulatedNode? = nil
+        _ rules: [NumberRule], from first: Int = 0, token: TransactionToken? = nil, trace: RequestTrace = .none,
+        at node: SimulatedNode? = nil
     ) -> Reply {
         let node = node ?? a
         return base.begin(node) { coordinator, table, done in
             let actions = zip(first..., rules).map { $1.action(on: .init(IndexedTable.key($0), in: table)) }
-            node.process?.transactions.run(actions, token: token, coordinator.context(.none), completion: done)
+            node.process?.transactions.run(actions, token: token, coordinator.context(trace), completion: done)
         }
     }
 

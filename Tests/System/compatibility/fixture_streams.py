@@ -1,9 +1,10 @@
-"""The stream of the fixture `5-streams`: its log has records that have expired since, and an outbox has the next."""
+"""The stream of the fixtures `N-streams`: its log has records that have expired since, and an outbox has the next."""
 
 from harness.checks import require
 from harness.dynamo import Caller, definition
 from harness.dynamo_values import item
 from harness.streams import Consumer, freeze_with_outbox, stream
+from harness.tables import call
 
 TABLE = "streamed"
 
@@ -17,10 +18,12 @@ def fill(node, others):
     return freeze_with_outbox(caller, others, TABLE)
 
 
-def check(node, last):
+def check(node, last, has_origins):
     caller = Caller(node)
     arn = caller.call("DescribeTable", TableName=TABLE)["Table"]["LatestStreamArn"]
     change = Consumer(lambda: caller, arn).read(1)[-1]["dynamodb"]
     require([change["OldImage"], change["NewImage"]] == [item(id="a", n=last - 1), item(id="a", n=last)],
             "the change in the outbox reaches its stream")
     require(int(change["SequenceNumber"][1:]) // 4 == last + 1, "the shard goes on with its numbers")
+    origin = call(node, "GET", f"{TABLE}/stream/changes?key=a").json()["changes"][0].get("origin", {})
+    require(origin.get("client") == ("127.0.0.1" if has_origins else None), "it keeps its origin, if it had one")

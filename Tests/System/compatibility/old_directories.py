@@ -12,7 +12,7 @@ a transfer that has committed and is not resolved takes the place of the increme
 From a48aceff on, the members have zones, and an archive holds what fixture_shards.py, fixture_history.py and
 fixture_archive.py describe. Records of streams and the logs for restore points last only a day, so such an archive is
 opened twice: with clocks that show the day on which it was written, and with those of today, ten or more years later.
-From b0bf7e45 on, it also holds the trigger of fixture_trigger.py.
+From b0bf7e45 on, it also holds the trigger of fixture_trigger.py. In format 6, the waiting change has an origin.
 """
 
 import contextlib
@@ -54,6 +54,7 @@ ZONES = {"node-1": "east", "node-2": "west", "node-3": "north"}
 PAUSE_SECONDS = 600
 # The feature level of release a48aceff. The archives of later releases name their own.
 FIRST_LEVEL_WITH_POINTS = 6
+FIRST_LEVEL_WITH_ORIGINS = 8
 # RocksDB writes the name of the host into each table file.
 ANONYMOUS_HOST = ["unshare", "--map-root-user", "--uts", "sh", "-c", 'hostname localhost && exec "$@"', "sh"]
 
@@ -284,7 +285,7 @@ def check_archive(test, path):
     if "options" in expected:
         fixture_options.check(cluster.nodes)
     if "stream" in expected:
-        fixture_streams.check(first, expected["stream"])
+        fixture_streams.check(first, expected["stream"], expected.get("level", 0) >= FIRST_LEVEL_WITH_ORIGINS)
     if expected.get("feed_token"):
         fixture_changes.check(cluster.nodes, expected["feed_token"])
     if expected.get("backups"):

@@ -7,7 +7,7 @@ If the new program has a higher feature level, the level must wait for the last 
 is refused from then on. If both have the same level, the old program must still work after the upgrade.
 
 From version 0.5 on, each node also gets UpdateItem requests for shared counters, and the cursors of the old program
-are continued when half of the nodes are upgraded, and when all are.
+are continued when half of the nodes are upgraded, and when all are. A stream gets changes after each step.
 """
 
 import itertools
@@ -19,6 +19,7 @@ import time
 from pathlib import Path
 
 from compatibility.released_cursors import ReleasedCursors
+from compatibility.released_stream import ReleasedStream
 from harness.certificates import require_access, write_secret
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
@@ -131,9 +132,10 @@ class RollingUpgrade:
         self.updates = []
         # The numbers of the clients whose node ran the old program.
         self.clients_of_old = set()
-        # Both are None if the old program is too early for them.
+        # These are None if the old program is too early for them.
         self.database = None
         self.cursors = None
+        self.stream = None
         if version_of(old) >= (0, 5):
             self.database = Database(self.cluster.nodes, add_key(test.folder))
 
@@ -160,6 +162,8 @@ class RollingUpgrade:
         node.start_and_wait()
         self.use(node)
         time.sleep(LOAD_SECONDS)
+        if self.stream:
+            self.stream.write()
 
     def upgrade(self):
         first, second, *_ = nodes = self.cluster.nodes
@@ -249,10 +253,13 @@ class RollingUpgrade:
             self.cluster.wait_for_conditional_writes()
         if self.database:
             self.cursors = ReleasedCursors(self.database, self.expect)
+            self.stream = ReleasedStream(self.database, self.expect)
             self.database.create("updates", id="S")
         for node in nodes:
             self.use(node)
         self.upgrade()
+        if self.stream:
+            self.stream.expect_whole(had_origins=version_of(self.old) >= (0, 6))
         for node in nodes:
             self.leave(node)
         read_all_keys(self.cluster, self.history, 0)

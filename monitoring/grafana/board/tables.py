@@ -326,12 +326,13 @@ def triggers(board: Board) -> None:
         ),
         series(
             "Blocked triggers",
-            "Failures of one batch in a row, batches that were given up, and 1 for a trigger without a runner or one "
-            "whose state no node can read.",
+            "Failures of one batch in a row, batches that were given up, the rounds of a loop, and 1 for a trigger "
+            "without a runner or one whose state no node can read.",
             "short",
             [
                 per("trigger", "hedgehog_trigger_retries{@}", "{{trigger}} retries", "max"),
                 per("trigger", "hedgehog_trigger_saved_batches{@}", "{{trigger}} saved", "max"),
+                per("trigger", "hedgehog_trigger_loop_rounds{@}", "{{trigger}} loop", "max"),
                 per("trigger", "hedgehog_trigger_stopped{@}", "{{trigger}} stopped", "max"),
                 per("trigger", "hedgehog_trigger_unknown{@}", "{{trigger}} unknown", "min"),
             ],

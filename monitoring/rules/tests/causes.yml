@@ -378,6 +378,18 @@ tests:
       - expr: count by (trigger) (ALERTS{alertname="HedgehogTriggerBlocked",alertstate="firing"})
         eval_time: 250s
         exp_samples: []
+  # HedgehogTriggerLoop ends with the loop.
+  - interval: 10s
+    input_series:
+      - series: 'hedgehog_trigger_loop_rounds{job="hedgehogdb",node_id="node-1",trigger="orders/mailer"}'
+        values: '16x18 0x9'
+    promql_expr_test:
+      - expr: count by (trigger) (ALERTS{alertname="HedgehogTriggerLoop",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{labels: '{trigger="orders/mailer"}', value: 1}]
+      - expr: count by (trigger) (ALERTS{alertname="HedgehogTriggerLoop",alertstate="firing"})
+        eval_time: 250s
+        exp_samples: []
   # HedgehogTriggerGaveUp ends when the batches are resent.
   - interval: 10s
     input_series:

@@ -5,7 +5,7 @@ import secrets
 import pytest
 from harness.checks import wait_until
 from harness.dynamo import client
-from harness.dynamo_values import item
+from harness.dynamo_values import item, puts, values
 from harness.traces import Trace
 from opentelemetry.instrumentation.botocore import BotocoreInstrumentor
 from opentelemetry.sdk.trace import TracerProvider
@@ -91,3 +91,31 @@ def test_a_long_job_gets_new_traces_that_link_to_its_own(traced):
     assert trace_id != given
     assert [(link["trace_id"], link["span_id"]) for link in request_span(collector, trace_id)["links"]] == [
         (given, PARENT)]
+
+
+def test_a_request_has_the_attributes_of_the_conventions_for_databases(traced):
+    def attributes(operation, body):
+        trace_id = traced.caller(traced.first).attempt(operation, body).header("X-Trace-ID")
+        found = request_span(collector, trace_id)["attributes"]
+        return {key.removeprefix("db."): value for key, value in found.items() if key.startswith("db.")}
+
+    collector = traced.collector.from_now()
+    update = {"TableName": TABLE, "Key": item(id="b"), "ConditionExpression": "paid = :paid", **values(paid="secret")}
+    assert attributes("DeleteItem", update) == {
+        "system.name": "hedgehogdb", "collection.name": TABLE, "operation.name": "DeleteItem",
+        "query.summary": f"DeleteItem {TABLE}, condition paid = ?",
+        "response.status_code": "ConditionalCheckFailedException"}
+    batch = attributes("BatchWriteItem", {"RequestItems": {TABLE: puts([item(id="b"), item(id="c")])}})
+    assert (batch["operation.batch.size"], batch["response.status_code"]) == (2, "200")
+
+
+def test_trace_finds_the_example_of_an_invalid_request_that_was_not_recorded(traced):
+    trace_id = secrets.token_hex(16)
+    headers = {"traceparent": f"00-{trace_id}-{PARENT}-00", "X-Request-ID": "misspelled"}
+    body = {"TableName": "ordres", "Key": item(id="a")}
+    assert traced.caller(traced.first).attempt("GetItem", body, headers).status == 400
+    for wanted in (trace_id, "misspelled"):
+        done = traced.command("trace", wanted)
+        assert done.code == 0, done.err
+        assert "http.request  GetItem ordres" in done.out
+        assert "ResourceNotFoundException" in done.out

@@ -19,6 +19,17 @@ def trigger_on(cluster, folder):
         made.end()
 
 
+def start_writing(trigger, handler, target, *options, credentials=None, **variables):
+    """Starts a runner whose handler writes to the table `target` through boto3."""
+    cluster = trigger.cluster
+    if credentials := credentials or cluster.credentials:
+        variables |= {"AWS_ACCESS_KEY_ID": credentials[0], "AWS_SECRET_ACCESS_KEY": credentials[1]}
+    if cluster.authority:
+        variables["AWS_CA_BUNDLE"] = str(cluster.authority)
+    return trigger.start(*options, handler=handler, TARGET=target, OTEL_EXPORTER_OTLP_ENDPOINT=cluster.collector.url,
+                         OTEL_BSP_SCHEDULE_DELAY="100", **variables)
+
+
 def put(trigger, number, key="a", **more):
     trigger.cluster.call("PutItem", trigger.table, Item=item(id=key, n=number, **more))
 

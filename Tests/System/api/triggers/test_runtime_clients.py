@@ -106,7 +106,7 @@ def test_powertools_report_why_a_whole_default_batch_has_failed(trigger):
     assert "the handler ended" not in runner.text
 
 
-def test_each_invocation_has_a_trace_of_its_own_that_is_not_sampled(trigger):
+def test_an_invocation_for_writes_that_were_not_recorded_has_an_unsampled_trace_of_its_own(trigger):
     start_answering(trigger, "--batch-size", 3)
     wait_for_answers(trigger, 2)
     pattern = r"Root=(1-[0-9a-f]{8}-[0-9a-f]{24});Parent=[0-9a-f]{16};Sampled=0"

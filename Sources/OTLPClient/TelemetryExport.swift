@@ -1,5 +1,8 @@
+internal import Base
 internal import Compression
 internal import HTTPClient
+package import Observability
+internal import Reactor
 
 /// Sends spans that have ended to a collector or to standard output, in batches: when a batch is full, or when its
 /// oldest span has waited for the configured delay. Log records and metrics are sent to a collector in the same way, by
@@ -7,7 +10,7 @@ internal import HTTPClient
 ///
 /// A slow or failing collector does not slow down requests: a span that ends is encoded into a bounded queue, at most
 /// one batch is being sent, compression runs on a worker thread, and spans beyond the bounds are dropped and counted.
-final class TelemetryExport {
+package final class TelemetryExport {
     private enum Phase {
         /// No batch of spans is being exported. If spans wait that do not fill a batch, a timer exports them after the
         /// configured delay.
@@ -33,34 +36,42 @@ final class TelemetryExport {
     private let resource: TraceResource
     private let loop: EventLoop
     private let workers: WorkQueue
-    let report: ExportReport
+    private let report: ExportReport
     private let timer: Timer
-    private(set) var queue: ExportQueue
+    package private(set) var queue: ExportQueue
     private var phase = Phase.idle
     private var lastBatchMilliseconds: UInt64 = 0
     private var closing: Closing?
 
-    init(
-        _ settings: TracingSettings.Batching, over route: ExportRoute, resource: TraceResource, loop: EventLoop,
-        workers: WorkQueue, report: ExportReport
+    /// Returns nil if the destination is nowhere.
+    package init?(
+        _ signal: TelemetrySignal, to destination: TracingSettings.Destination, _ settings: TracingSettings.Batching,
+        in process: ExportingProcess
     ) {
+        switch destination {
+        case .collector(let collector):
+            route = .collector(CollectorClient(collector, version: Release.version, loop: process.workers.loop))
+        case .console: route = .console(print: process.print)
+        case .nowhere: return nil
+        }
         self.settings = settings
-        self.route = route
-        self.resource = resource
-        self.loop = loop
-        self.workers = workers
-        self.report = report
+        resource = process.resource
+        loop = process.workers.loop
+        workers = process.workers
+        report = ExportReport(on: signal, destination: destination.name, in: process)
         queue = ExportQueue(settings, as: route.format.encoding)
         timer = Timer(loop: loop)
     }
 
-    func add(_ span: SpanRecord) {
+    package var hasReachedCollector: Bool { report.hasReachedCollector }
+
+    package func add(_ span: SpanRecord) {
         add { [encoding = route.format.encoding] in encoding.append(span, to: &$0) }
     }
 
     /// Adds one record to the queue of what is to be sent to the collector: a span, a log record, or the values of all
     /// metrics. `encode` appends the bytes of the record.
-    func add(_ encode: (inout [UInt8]) -> Void) {
+    package func add(_ encode: (inout [UInt8]) -> Void) {
         if closing != nil { return report.dropped(1, .shutdown) }
         if case .closed = phase { return report.dropped(1, .shutdown) }
         guard queue.append(encode) else { return report.dropped(1, .queueFull) }
@@ -134,8 +145,8 @@ extension TelemetryExport {
 
     private func send(_ batch: ExportBatch) {
         switch route {
-        case .console(let log):
-            log.spans(batch.body)
+        case .console(let print):
+            print(batch.body)
             report.exported(batch.count)
             finishBatch()
         case .collector(let collector):
@@ -207,7 +218,7 @@ extension TelemetryExport {
 extension TelemetryExport {
     /// Sends the spans in the queue, each batch once and within the time limit, then closes the export. Spans that end
     /// from now on are dropped. If no collector is running, closing takes only as long as one refused connection.
-    func flushAndClose(withinMilliseconds milliseconds: UInt64, completion: @escaping () -> Void) {
+    package func flushAndClose(withinMilliseconds milliseconds: UInt64, completion: @escaping () -> Void) {
         precondition(closing == nil, "an export was closed twice")
         if case .closed = phase { return loop.enqueue(completion) }
         let deadline = Timer(loop: loop)
@@ -228,7 +239,7 @@ extension TelemetryExport {
 
     /// Stops exporting trace spans at once and drops the unsent ones. Used when the node fails to start. Must be called
     /// before the event loop is closed.
-    func close() {
+    package func close() {
         if case .closed = phase { return }
         end()
     }

@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import Foundation
 #endif
 internal import HTTPClient
+internal import Observability
 
 extension PartialSuccess {
     /// Reads the partial success of OTLP from a collector's successful response: how many spans it rejected, and why. A

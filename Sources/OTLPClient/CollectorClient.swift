@@ -1,4 +1,7 @@
+internal import Base
 internal import HTTPClient
+internal import Observability
+internal import Reactor
 
 /// Sends batches of spans to one collector with OTLP over HTTP, on one persistent connection. Only the event loop may
 /// use it.

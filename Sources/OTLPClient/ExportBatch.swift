@@ -1,3 +1,5 @@
+internal import Observability
+
 /// A batch of trace spans that are exported in one request. It is created when the spans leave the export queue, and is
 /// kept for retries until the last attempt to send it has ended.
 final class ExportBatch {
@@ -45,7 +47,7 @@ struct BatchFormat: Sendable {
 /// The destination of exported spans: an OTLP collector or standard output.
 enum ExportRoute {
     case collector(CollectorClient)
-    case console(NodeLog)
+    case console(print: ([UInt8]) -> Void)
 
     var format: BatchFormat {
         switch self {

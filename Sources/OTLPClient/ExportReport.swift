@@ -1,29 +1,25 @@
+internal import Observability
+internal import Reactor
+
 /// Counts how much telemetry (spans, metrics or log records) was exported to a collector and how much was dropped. Logs
 /// export failures at most once a minute, with the number dropped since the last such line. Rejections by the collector
 /// are logged separately. Only the event loop may use this class.
 final class ExportReport {
     let signal: TelemetrySignal
-    /// Whether the node logs problems with exporting telemetry to the OpenTelemetry collector. The environment variable
-    /// `OTEL_LOG_LEVEL` can turn these log lines off.
-    private let logsProblems: Bool
     private let metrics: TracingMetrics
-    private let log: NodeLog
+    private let warn: (String, [LogField]) -> Void
     private let destination: String
     private let loop: EventLoop
     private var throttle = LogRateLimiter<String>()
     private var droppedSinceLine = 0
     private(set) var hasReachedCollector: Bool = false
 
-    init(
-        on signal: TelemetrySignal, metrics: TracingMetrics, log: NodeLog, logsProblems: Bool, destination: String,
-        loop: EventLoop
-    ) {
+    init(on signal: TelemetrySignal, destination: String, in process: ExportingProcess) {
         self.signal = signal
-        self.logsProblems = logsProblems
-        self.metrics = metrics
-        self.log = log
+        metrics = TracingMetrics(registry: process.registry, signal: signal)
+        warn = process.warn
         self.destination = destination
-        self.loop = loop
+        loop = process.workers.loop
     }
 
     var hasUnreportedDrops: Bool { droppedSinceLine > 0 }
@@ -54,9 +50,9 @@ final class ExportReport {
     }
 
     func problem(_ sentence: String) {
-        guard logsProblems, throttle.admit("failed", nowMilliseconds: loop.nowMilliseconds) != nil else { return }
+        guard throttle.admit("failed", nowMilliseconds: loop.nowMilliseconds) != nil else { return }
         let records = signal.records
-        log.warn("export of \(records) is delayed or \(records) were dropped; requests are not affected", [
+        warn("export of \(records) is delayed or \(records) were dropped; requests are not affected", [
             LogField("collector", .text(destination)),
             LogField("reason", .text(sentence)),
             LogField("spans_lost", .integer(droppedSinceLine)),
@@ -65,8 +61,8 @@ final class ExportReport {
     }
 
     private func logRejected(_ spans: Int, _ message: String) {
-        guard logsProblems, throttle.admit("rejected", nowMilliseconds: loop.nowMilliseconds) != nil else { return }
-        log.warn(spans > 0 ? "the collector rejected \(signal.records)" : "the collector sent a warning", [
+        guard throttle.admit("rejected", nowMilliseconds: loop.nowMilliseconds) != nil else { return }
+        warn(spans > 0 ? "the collector rejected \(signal.records)" : "the collector sent a warning", [
             LogField("collector", .text(destination)),
             LogField("rejected", .integer(spans)),
             LogField("message", .text(message)),

@@ -1,4 +1,5 @@
 internal import HTTP
+internal import Reactor
 
 /// The wait that a server requests with `Retry-After`, which is either a number of seconds or a date.
 struct RetryAfter {
