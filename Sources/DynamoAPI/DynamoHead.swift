@@ -1,7 +1,7 @@
 /// The header fields that make a request one of the DynamoDB API.
 package struct DynamoHead {
     /// Nil if the operation is not served.
-    let operation: DynamoOperation?
+    package let operation: DynamoOperation?
     let target: ArraySlice<UInt8>
     /// The id that an SDK sends with all attempts of one request.
     let invocation: ArraySlice<UInt8>?

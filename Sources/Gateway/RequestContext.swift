@@ -9,6 +9,8 @@ package final class RequestContext {
     /// The query parameters of the request's URL. Requests with a parameter that their route does not know are refused.
     package var query = Query.none
     package var operation: RequestOperation
+    /// Nil unless the request is one of the DynamoDB API. `operation` is then its native counterpart.
+    package var dynamoOperation: DynamoOperation?
     /// The client whose token the request has shown; nil if it has shown none that is valid.
     package var client: AccessToken?
     /// The table that the request's path names; nil if no such table was found. The metrics count the requests for all

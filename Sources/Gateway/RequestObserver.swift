@@ -53,7 +53,8 @@ package final class RequestObserver {
             RequestMeasure(
                 method: context.method, operation: context.operation, status: status, durationNanoseconds: duration,
                 requestBytes: UInt64(exchange.outcome.requestBytes),
-                responseBytes: UInt64(exchange.outcome.responseBodyBytes)),
+                responseBytes: UInt64(exchange.outcome.responseBodyBytes),
+                dynamoOperation: context.dynamoOperation),
             table: context.table?.series ?? metrics.global,
             exemplar: spanID.flatMap { spans.exemplar(context.identity.trace.traceID, $0) })
         if context.operation.isOfClients || context.givenDetails?.isOfRejectedClient == true {
@@ -72,7 +73,7 @@ package final class RequestObserver {
             if isLogged { log.access(record) }
         }
         guard isSlow, let explained else { return }
-        metrics.countSlow(context.operation)
+        metrics.countSlow(context.operation, as: context.dynamoOperation)
         log.slowRequest(explained.logFields)
     }
 

@@ -67,6 +67,7 @@ extension ObservabilityLimits {
         let combinations =
             RequestOperation.allCases.count * RequestMethod.allCases.count * StatusClass.allCases.count
         let slotsPerSeries = 1 + Histogram.slotCount(boundCount: MetricFamily.httpRequestDuration.bounds.count)
-        return (tables + 2) * (combinations * slotsPerSeries + 16) + (1 << 20)
+        let dynamoSlots = DynamoLabels.count * StatusClass.allCases.count
+        return (tables + 2) * (combinations * slotsPerSeries + dynamoSlots + 16) + (1 << 20)
     }
 }

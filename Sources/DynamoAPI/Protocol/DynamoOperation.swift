@@ -1,39 +1,4 @@
-/// The operations that are served. Only these names become labels of metrics.
-package enum DynamoOperation: String, CaseIterable, Sendable {
-    case getItem = "GetItem"
-    case putItem = "PutItem"
-    case updateItem = "UpdateItem"
-    case deleteItem = "DeleteItem"
-    case query = "Query"
-    case scan = "Scan"
-    case batchGetItem = "BatchGetItem"
-    case batchWriteItem = "BatchWriteItem"
-    case transactGetItems = "TransactGetItems"
-    case transactWriteItems = "TransactWriteItems"
-    case createTable = "CreateTable"
-    case describeTable = "DescribeTable"
-    case updateTable = "UpdateTable"
-    case deleteTable = "DeleteTable"
-    case listTables = "ListTables"
-    case describeTimeToLive = "DescribeTimeToLive"
-    case updateTimeToLive = "UpdateTimeToLive"
-    case listTagsOfResource = "ListTagsOfResource"
-    case tagResource = "TagResource"
-    case untagResource = "UntagResource"
-    case describeLimits = "DescribeLimits"
-    case describeEndpoints = "DescribeEndpoints"
-    case describeContinuousBackups = "DescribeContinuousBackups"
-    case updateContinuousBackups = "UpdateContinuousBackups"
-    case describeContributorInsights = "DescribeContributorInsights"
-    case getResourcePolicy = "GetResourcePolicy"
-    case executeStatement = "ExecuteStatement"
-    case batchExecuteStatement = "BatchExecuteStatement"
-    case executeTransaction = "ExecuteTransaction"
-    case listStreams = "ListStreams"
-    case describeStream = "DescribeStream"
-    case getShardIterator = "GetShardIterator"
-    case getRecords = "GetRecords"
-
+extension DynamoOperation {
     private static let targetPrefix: [UInt8] = Array("DynamoDB_20120810.".utf8)
     private static let streamsPrefix: [UInt8] = Array("DynamoDBStreams_20120810.".utf8)
     private static let routes: [String] = allCases.map { "DynamoDB." + $0.rawValue }
@@ -61,7 +26,7 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
     /// The name in logs and spans.
     var route: String { Self.routes[ordinal] }
 
-    /// The native operation as which dashboards and alerts count it. A statement gets its own once it is translated.
+    /// The value of the label `operation` in the metrics of HTTP. A statement gets its own once it is translated.
     var counterpart: RequestOperation {
         switch self {
         case .getItem: .getItem
@@ -139,8 +104,6 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
         }
     }
 }
-
-extension DynamoOperation: LabelValue {}
 
 /// A request that has passed all checks which need no table.
 package protocol DynamoRequest: PatternSource, Sendable {

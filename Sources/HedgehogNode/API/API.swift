@@ -110,13 +110,13 @@ final class API: RequestHandler {
 
     func handle(_ exchange: Exchange) {
         if exchange.head.method == .post, let head = DynamoHead(exchange.head) {
-            begin(exchange, head.route, head.counterpart)
+            begin(exchange, head.route, head.counterpart).dynamoOperation = head.operation
             if isStarting { return hold(exchange) { self.dynamo.handle(exchange, head) } }
             return dynamo.handle(exchange, head)
         }
         let route = RouteMatch(exchange.head)
         if case nil = route.known, let head = DynamoHead(exchange.head, atAnyPath: true) {
-            begin(exchange, head.route, head.counterpart)
+            begin(exchange, head.route, head.counterpart).dynamoOperation = head.operation
             return dynamo.refusePath(exchange, head)
         }
         let context = begin(exchange, route: route)
@@ -209,7 +209,7 @@ final class API: RequestHandler {
     func refuse(_ exchange: Exchange, _ rejection: Rejection) {
         observer.rejected(rejection)
         if let head = DynamoHead(exchange.head) {
-            begin(exchange, head.route, head.counterpart)
+            begin(exchange, head.route, head.counterpart).dynamoOperation = head.operation
             noteLackOfRoom(exchange, rejection) { head.counterpart }
             return dynamo.refuse(exchange, head, rejection)
         }

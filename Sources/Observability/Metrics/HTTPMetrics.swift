@@ -18,6 +18,7 @@ package final class HTTPMetrics {
     private let invalidRequestIDs: Counter
     private let seriesLimited: Counter
     private let operations: OperationSeries
+    private let dynamo: DynamoSeries
     private let rejections: LabelTable<RejectionReason, Counter>
     private let shed: LabelTable<ShedReason, Counter>
     private var throttled: [RequestOperation: Counter] = [:]
@@ -33,6 +34,7 @@ package final class HTTPMetrics {
         invalidRequestIDs = registry.counter(.httpInvalidRequestIDs)
         seriesLimited = registry.counter(.metricsSeriesLimited)
         operations = OperationSeries(registry: registry)
+        dynamo = DynamoSeries(registry: registry)
         rejections = LabelTable { registry.counter(.httpRejections, $0.rawValue) }
         shed = LabelTable { registry.counter(.requestsShed, $0.rawValue) }
         global = TableSeries(label: "", registry: registry)
@@ -51,6 +53,8 @@ package final class HTTPMetrics {
 package struct RequestMeasure: Sendable {
     package var method: RequestMethod
     package var operation: RequestOperation
+    /// Nil unless the request is one of the DynamoDB API. `operation` is then its native counterpart.
+    package var dynamoOperation: DynamoOperation?
     /// The status code of the response, 100 to 599.
     package var status: Int
     package var durationNanoseconds: UInt64
@@ -61,10 +65,11 @@ package struct RequestMeasure: Sendable {
 
     package init(
         method: RequestMethod, operation: RequestOperation, status: Int, durationNanoseconds: UInt64,
-        requestBytes: UInt64, responseBytes: UInt64
+        requestBytes: UInt64, responseBytes: UInt64, dynamoOperation: DynamoOperation? = nil
     ) {
         self.method = method
         self.operation = operation
+        self.dynamoOperation = dynamoOperation
         self.status = status
         self.durationNanoseconds = durationNanoseconds
         self.requestBytes = requestBytes
@@ -89,6 +94,11 @@ extension HTTPMetrics {
         registry.record(request.durationNanoseconds, in: operations.latency(request.operation))
         registry.record(request.requestBytes, in: requestBytes)
         registry.record(request.responseBytes, in: responseBytes)
+        if let operation = request.dynamoOperation {
+            let labels = DynamoLabels(operation: operation, counterpart: request.operation)
+            registry.increment(table.dynamoRequests(labels, StatusClass(code: request.status), registry))
+            registry.record(request.durationNanoseconds, in: dynamo.handles(labels).latency)
+        }
         guard let operation = request.operation.item else { return }
         let item = table.item(operation)
         registry.increment(request.status < 400 ? item.success : item.failure)
@@ -99,8 +109,10 @@ extension HTTPMetrics {
         registry.increment(invalidRequestIDs)
     }
 
-    package func countSlow(_ operation: RequestOperation) {
+    package func countSlow(_ operation: RequestOperation, as dynamoOperation: DynamoOperation? = nil) {
         registry.increment(operations.slow(operation))
+        guard let dynamoOperation else { return }
+        registry.increment(dynamo.handles(DynamoLabels(operation: dynamoOperation, counterpart: operation)).slow)
     }
 
     package func countRejection(_ reason: RejectionReason) {

@@ -37,6 +37,8 @@ package final class TableSeries {
     /// request. They cover an operation's usual HTTP method, and POST for the DynamoDB API. Latency histograms
     /// are not registered in advance, because each adds fifteen lines to the page.
     private var expected: [Int: Counter] = [:]
+    /// The counters of the requests of the DynamoDB API, ordered by operation, then by status class.
+    private let dynamo = HandleTable<Counter>(count: DynamoLabels.count * StatusClass.allCases.count)
     private let items: LabelTable<ItemOperation, Item>
     private(set) var retiredAtNanoseconds: UInt64?
     private var isRemoved = false
@@ -103,6 +105,38 @@ package final class TableSeries {
     func item(_ operation: ItemOperation) -> Item { items[operation] }
 }
 
+// MARK: DynamoDB
+
+extension TableSeries {
+    /// Returns the counter of these requests of the DynamoDB API. Requires: the series of the table are not removed.
+    @inline(__always)
+    func dynamoRequests(_ labels: DynamoLabels, _ status: StatusClass, _ registry: MetricRegistry) -> Counter {
+        dynamo[Self.cell(labels, status)] ?? registerDynamoRequests(labels, status, registry)
+    }
+
+    /// Also registers the counters of errors, so that a rate sees the first of them.
+    @inline(never)
+    private func registerDynamoRequests(
+        _ labels: DynamoLabels, _ status: StatusClass, _ registry: MetricRegistry
+    ) -> Counter {
+        precondition(!isRemoved, "a request is counted in the removed series of table \(label)")
+        func counter(of status: StatusClass) -> Counter {
+            if let known = dynamo[Self.cell(labels, status)] { return known }
+            let counter = registry.counter(
+                .httpDynamoRequests, labels.operation.rawValue, labels.counterpart.rawValue, status.rawValue, label)
+            dynamo[Self.cell(labels, status)] = counter
+            return counter
+        }
+        for expected in StatusClass.expected { _ = counter(of: expected) }
+        return counter(of: status)
+    }
+
+    @inline(__always)
+    private static func cell(_ labels: DynamoLabels, _ status: StatusClass) -> Int {
+        labels.place * StatusClass.allCases.count + status.ordinal
+    }
+}
+
 // MARK: Removal
 
 extension TableSeries {
@@ -119,6 +153,7 @@ extension TableSeries {
         let items = ItemOperation.allCases.map { self.items[$0] }
         registry.remove(.httpRequests, slots: Set(counters.map(\.slot)))
         registry.remove(.httpRequestDuration, slots: Set(requests.map(\.duration.slot)))
+        registry.remove(.httpDynamoRequests, slots: Set(dynamo.removeAll().map(\.slot)))
         registry.remove(.itemOperations, slots: Set(items.flatMap { [$0.success.slot, $0.failure.slot] }))
         registry.remove(.itemNotFound, slots: Set(items.compactMap(\.notFound?.slot)))
     }

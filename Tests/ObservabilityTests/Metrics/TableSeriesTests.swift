@@ -40,6 +40,10 @@ import Testing
         let users = http.table("users")
         http.record(request(.getItem, status: 200), table: users)
         http.record(request(.getItem, .head, status: 304), table: users)
+        var poll = request(.scanItems, .post, status: 200)
+        poll.dynamoOperation = .getRecords
+        http.record(poll, table: users)
+        #expect(lines(registry, with: "hedgehog_http_dynamodb_requests_total", and: "users").count == 3)
         http.retire(users, nowNanoseconds: 5)
         _ = http.removeRetired(nowNanoseconds: minute + 4)
         #expect(count("users") == ["1"])

@@ -26,7 +26,7 @@ SLOW_QUERY = re.compile(r"hedgehog_(http_request|coordinator|replication|event_l
                         r"|hedgehog_slow_request|hedgehog_request_phase")
 # The labels of these metrics have the same values as attributes of a request's span.
 REQUEST_QUERY = re.compile(r"hedgehog_(http_|slow_request|request_phase)")
-SPAN_ATTRIBUTES = {"operation": "hedgehog.operation", "table": "db.collection.name", "phase": "hedgehog.cause.phase"}
+SPAN_ATTRIBUTES = {"table": "db.collection.name", "phase": "hedgehog.cause.phase"}
 
 
 def label_of(targets, *names):
@@ -76,6 +76,8 @@ def traces_link(panel: dict, nodes: str) -> dict:
         if not label_of(targets, "node_id") and label_of(targets, "target_node"):
             conditions[0] = f'span.hedgehog.cause.node=~"{nodes}"'
     if all(REQUEST_QUERY.search(target["expr"]) for target in targets):
+        if name := label_of(targets, "operation"):
+            conditions.append(f'(span.hedgehog.operation="{name}" || span.http.route="DynamoDB.{name}")')
         for label, attribute in SPAN_ATTRIBUTES.items():
             if value := label_of(targets, label):
                 conditions.append(f'span.{attribute}="{value}"')

@@ -16,6 +16,7 @@ from board.client_requests import (
 )
 from board.dashboard import Board, table_variable, variables
 from board.links import board_link
+from board.operation_names import latency_by_name, ratio_by_name, requests_by_name, slow_requests_by_name
 from board.panels import (
     BLUE,
     GREEN,
@@ -136,13 +137,18 @@ def operations(board):
     board.add(
         8,
         8,
-        series("Request rate by operation", "Client requests per second.", "reqps", request_rate_per("operation")),
+        series(
+            "Request rate by operation",
+            "Client requests per second. Those of the DynamoDB API have their own names, such as GetItem.",
+            "reqps",
+            requests_by_name(),
+        ),
         series(
             "Error rate (5xx) by operation",
             "Share of 5xx among the requests of each operation. At the dashed line the 30-day error budget is used up "
             "in two days.",
             "percentunit",
-            ratio_per("operation", "5xx"),
+            ratio_by_name("5xx"),
             limit=FAST_BURN,
             overrides=[],
         ),
@@ -158,20 +164,21 @@ def operations(board):
             "p50 latency by operation",
             "Half of the requests complete within this time; histogram buckets start at 50 us.",
             "s",
-            quantile_per("operation", 0.5, LATENCY, matchers="{@," + CLIENTS + "}"),
+            latency_by_name(0.5),
         ),
         series(
             "p95 latency by operation",
-            "From the first byte of a request to its response being handed to the socket; histogram buckets start at "
-            "1 ms. Dots are requests with a trace: click one to open it.",
+            "From the first byte of a request to its response being handed to the socket. Only the line of all "
+            "operations follows the selected tables, and its buckets start at 1 ms. Dots are requests with a trace: "
+            "click one to open it.",
             "s",
-            quantile_per("operation", 0.95, DURATION, matchers=clients, exemplar=True),
+            [latency_by_name(0.95), Target(quantile(0.95, DURATION, matchers=clients), "all", exemplar=True)],
         ),
         series(
             "p99 latency by operation",
             "99 % of the requests complete within this time; histogram buckets start at 50 us.",
             "s",
-            quantile_per("operation", 0.99, LATENCY, matchers="{@," + CLIENTS + "}"),
+            latency_by_name(0.99),
         ),
     )
 
@@ -272,15 +279,9 @@ def reads_and_writes(board):
         ),
         series(
             "Scans, queries, counts and table listings",
-            "Requests per second that read a table, an index or the list of tables.",
+            "Requests per second that read or describe a table, an index, a stream or the list of tables.",
             "reqps",
-            per(
-                "operation",
-                rate(
-                    "hedgehog_http_requests_total",
-                    '{@table,operation=~"scan_items|query_index|table_count|list_tables"}',
-                ),
-            ),
+            requests_by_name('operation=~"scan_items|query_index|table_count|list_tables"'),
         ),
     )
     board.add(
@@ -382,7 +383,7 @@ def client_errors(board):
             "Share of 4xx among the requests of each operation. Gets of missing keys count here, so this does not "
             "measure the health of the cluster.",
             "percentunit",
-            ratio_per("operation", "4xx"),
+            ratio_by_name("4xx"),
             overrides=[],
         ),
         series(
@@ -437,7 +438,7 @@ def client_errors(board):
             "Slow requests by operation",
             "Requests per second that take longer than --slow-ms; the log has a line with the cause of each.",
             "reqps",
-            per("operation", rate("hedgehog_slow_requests_total", "{@," + CLIENTS + "}")),
+            slow_requests_by_name(),
         ),
     )
 

@@ -2,6 +2,7 @@
 
 from board.client_requests import CLIENTS, DURATION, FAST_BURN, ratio_per, request_rate_per, requests_of
 from board.dashboard import Board, table_variable, variables
+from board.operation_names import requests_by_name
 from board.panels import series
 from board.queries import per, per_node, quantile_per, rate, total
 
@@ -70,7 +71,7 @@ def operations(board):
             "Request rate by table and operation",
             "Client requests per second.",
             "reqps",
-            request_rate_per("table, operation", TABLES),
+            requests_by_name(CLIENTS + TABLES, "table, operation"),
         ),
         series(
             "Successful item operations by table",
