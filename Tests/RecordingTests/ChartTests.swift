@@ -96,6 +96,57 @@ struct ChartTests {
         #expect(Set((0..<9).map { step in lines.compactMap { $0.highest[step] }.reduce(0, +) }) == [64])
     }
 
+    /// Each of `requests` occurs ten times in each of two periods, and takes 2 ms.
+    private static func run(of requests: [(RequestOperation, DynamoOperation?, status: Int)]) throws -> RecordedRun {
+        let run = RecordedRun()
+        let metrics = HTTPMetrics(registry: run.registry)
+        for _ in 0...2 {
+            try run.sample()
+            for (operation, name, status) in repeatElement(requests, count: 10).joined() {
+                let measure = RequestMeasure(
+                    method: .post, operation: operation, status: status, durationNanoseconds: 2_000_333,
+                    requestBytes: 0, responseBytes: 0, dynamoOperation: name)
+                metrics.record(measure, table: metrics.table("orders"))
+            }
+        }
+        return run
+    }
+
+    @Test("A DynamoDB request counts once, under its own name")
+    func dynamoNames() throws {
+        let run = try Self.run(of: [
+            (.scanItems, .getRecords, 200), (.scanItems, .getRecords, 503), (.scanItems, .executeStatement, 200),
+            (.getItem, .executeStatement, 200), (.getItem, .getItem, 200), (.getItem, nil, 200),
+        ])
+        let answer = try Self.answer(.operations, on: Self.grid(seconds: 20), of: [run])
+        for chart in answer.charts.prefix(5) {
+            #expect(chart.lines.map(\.name) == ["ExecuteStatement", "GetItem", "GetRecords", "get_item"])
+        }
+        #expect(answer.charts[0].lines.map(\.highest) == [[2, 2], [1, 1], [2, 2], [1, 1]])
+        #expect(answer.charts[1].lines.map(\.highest) == [[0, 0], [0, 0], [0.5, 0.5], [0, 0]])
+        let overview = try Self.answer(.overview, on: Self.grid(seconds: 20), of: [run])
+        #expect(try overview.line("", of: "Requests").highest == [6, 6])
+    }
+
+    @Test("The requests of a member that records no DynamoDB names stay under their native operation")
+    func earlierMember() throws {
+        let runs = [try Self.run(periods: 2, ["orders": 30]), try Self.run(of: [(.getItem, .getItem, 200)])]
+        let answer = try Self.answer(.operations, on: Self.grid(seconds: 20), of: runs)
+        #expect(try answer.line("get_item", of: "Requests").highest == [3, 3])
+        #expect(try answer.line("GetItem", of: "Requests").highest == [1, 1])
+    }
+
+    @Test("Throttled requests have their DynamoDB names")
+    func throttled() throws {
+        let run = RecordedRun()
+        let counters = ["ok", "ThrottlingException"].map { run.registry.counter(.dynamoRequests, "UpdateItem", $0) }
+        try run.sample()
+        for counter in counters { run.registry.increment(counter, by: 20) }
+        try run.sample()
+        let answer = try Self.answer(.operations, on: Self.grid(seconds: 10), of: [run])
+        #expect(try answer.line("UpdateItem", of: "Throttled DynamoDB requests").highest == [2])
+    }
+
     @Test("A member's part that is changed at any place causes no trap")
     func damagedPart() throws {
         let grid = Self.grid(seconds: 30)

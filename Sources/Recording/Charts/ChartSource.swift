@@ -14,7 +14,7 @@ struct ChartSource: Sendable {
     }
 
     enum Selection: String, Sendable {
-        case all, clients, errors, troubles, slow
+        case all, clients, errors, troubles, slow, throttled
         /// The requests of clients without imports, exports and feeds, which last as long as their data.
         case timed
 
@@ -27,12 +27,16 @@ struct ChartSource: Sendable {
             case .timed: operation?.isOfClients == true && operation?.lastsAsLongAsItsData == false
             case .troubles: label("outcome") != "served"
             case .slow: label("speed") == "slow"
+            case .throttled: label("result") == "ThrottlingException"
             }
         }
     }
 
     /// Its lines tell which tables have names.
     static let tableRequests: ChartSource = ChartSource(.httpRequests, by: .table, of: .clients)
+    /// It has the key under which members of version 0.5.0 send these requests, with the names of native operations.
+    static let throttledRequests = ChartSource(
+        .dynamoRequests, by: .operation, of: .throttled, key: ChartSource(.httpThrottled, by: .operation).key)
     /// No table can have these names. Members exchange them, so they never change.
     static let otherTables: String = "(others)"
     static let noTable: String = "(no table)"
@@ -45,27 +49,35 @@ struct ChartSource: Sendable {
     /// Empty unless it is a histogram.
     let bounds: [UInt64]
 
-    init(_ family: MetricFamily, by grouping: Grouping = .all, of selection: Selection = .all) {
+    init(_ family: MetricFamily, by grouping: Grouping = .all, of selection: Selection = .all, key: String? = nil) {
         self.family = family
         self.grouping = grouping
         self.selection = selection
         let labels: [String] =
             if case .labels(let names) = grouping { names } else { grouping == .node ? ["node"] : [] }
-        key = ([family.name, selection.rawValue] + labels).joined(separator: " ")
+        self.key = key ?? ([family.name, selection.rawValue] + labels).joined(separator: " ")
         bounds = if case .histogram(let bounds) = family.kind { bounds } else { [] }
     }
 
     /// The numbers of one line: a histogram has its buckets, the count above them, and its sum.
     var width: Int { bounds.isEmpty ? 1 : bounds.count + 2 }
 
+    /// The metric with the part of `family` that moves from the lines of native operations to those of DynamoDB's. A
+    /// history of version 0.5.0 lacks it, so its requests stay where they are.
+    var dynamoPart: MetricFamily? {
+        guard grouping == .operation else { return nil }
+        return switch family.name {
+        case MetricFamily.httpRequests.name: .httpDynamoRequests
+        case MetricFamily.httpRequestLatency.name: .httpDynamoLatency
+        default: nil
+        }
+    }
+
     /// Returns the name of the line to which a series belongs; nil if there is none.
     func line(of series: RecordedSeries, at node: String) -> String? {
-        func label(_ name: String) -> String {
-            series.family.labels.firstIndex(of: name).map { series.labelValues[$0] } ?? ""
-        }
-        guard series.family.kind == family.kind, selection.includes(label) else { return nil }
+        guard series.family.kind == family.kind, selection.includes(series.label) else { return nil }
         guard case .labels(let names) = grouping else { return grouping == .node ? node : "" }
-        let name = names.map(label).joined(separator: " ")
+        let name = names.map(series.label).joined(separator: " ")
         guard grouping == .table else { return name }
         if name.isEmpty { return Self.noTable }
         return name == HTTPMetrics.otherLabel ? Self.otherTables : name

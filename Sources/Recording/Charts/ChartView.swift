@@ -12,7 +12,7 @@ package enum ChartView: String, CaseIterable, Sendable {
         case .overview: Self.overviewCharts
         case .operations:
             Self.requestCharts(by: .operation, latency: .httpRequestLatency)
-                + [Chart("Throttled DynamoDB requests", .perSecond, ChartSource(.httpThrottled, by: .operation))]
+                + [Chart("Throttled DynamoDB requests", .perSecond, .throttledRequests)]
         case .tables: Self.requestCharts(by: .table, latency: .httpRequestDuration)
         case .statuses: Self.statusCharts
         case .nodes: Self.requestCharts(by: .node, latency: .httpRequestLatency)

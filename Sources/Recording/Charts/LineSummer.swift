@@ -8,6 +8,8 @@ struct LineSummer {
         let line: Int
         let isGauge: Bool
         let showsName: Bool
+        /// Whether the line loses these requests, because another line has them under their DynamoDB name.
+        var isSubtracted = false
     }
 
     private let sources: [ChartSource]
@@ -29,22 +31,33 @@ struct LineSummer {
     mutating func writeSums(of block: SampleBlock, to output: inout ChunkOutput) {
         route(block)
         var written: [Int] = []
+        var reduced: Set<Int> = []
         for route in routes where !block.series[route.series].hasEnded {
             let last = route.columns.upperBound - 1
             // In the sample in which a table gets its name, its series are 0, and its growth is among the others'.
             let isWritten = route.isGauge || block.steps[last] != 0 || (route.showsName && block.totals[last] != 0)
             guard isWritten else { continue }
             if !written.contains(route.line) { written.append(route.line) }
+            if route.isSubtracted { reduced.insert(route.line) }
             for (offset, column) in route.columns.enumerated() {
-                sums[route.line][offset] &+= route.isGauge ? block.totals[column] : block.steps[column]
+                let number = route.isGauge ? block.totals[column] : block.steps[column]
+                sums[route.line][offset] &+= route.isSubtracted ? 0 &- number : number
             }
         }
-        output.count(written.count)
-        for line in written {
+        let remaining = written.filter { !reduced.contains($0) || hasRequests($0) }
+        output.count(remaining.count)
+        for line in remaining {
             output.count(line)
             output.differences(sums[line])
+        }
+        for line in written {
             for offset in sums[line].indices { sums[line][offset] = 0 }
         }
+    }
+
+    /// Ignores the sum of a histogram, in which a subtraction leaves errors of rounding.
+    private func hasRequests(_ line: Int) -> Bool {
+        sums[line].prefix(max(sums[line].count - 1, 1)).contains { $0 != 0 }
     }
 
     private mutating func route(_ block: SampleBlock) {
@@ -56,16 +69,31 @@ struct LineSummer {
         guard routedSeries < block.series.count else { return }
         for source in sources {
             for index in block.seriesIndices(named: source.family.name) where index >= routedSeries {
-                let series = block.series[index]
-                guard let name = source.line(of: series, at: node) else { continue }
-                let line = position(of: MemberCharts.Line(source: source.key, name: name, width: source.width))
-                routes.append(
-                    Route(
-                        series: index, columns: series.columns, line: line, isGauge: series.family.isGauge,
-                        showsName: source.key == ChartSource.tableRequests.key))
+                guard let name = source.line(of: block.series[index], at: node) else { continue }
+                routes.append(route(index, of: block, to: name, of: source))
             }
+            if let part = source.dynamoPart { routeDynamoPart(part, of: block, in: source) }
         }
         routedSeries = block.series.count
+    }
+
+    private mutating func routeDynamoPart(_ part: MetricFamily, of block: SampleBlock, in source: ChartSource) {
+        for index in block.seriesIndices(named: part.name) where index >= routedSeries {
+            let series = block.series[index]
+            guard let counterpart = source.line(of: series, at: node) else { continue }
+            var subtraction = route(index, of: block, to: counterpart, of: source)
+            subtraction.isSubtracted = true
+            routes.append(subtraction)
+            routes.append(route(index, of: block, to: series.label("dynamodb_operation"), of: source))
+        }
+    }
+
+    private mutating func route(_ index: Int, of block: SampleBlock, to name: String, of source: ChartSource) -> Route {
+        let series = block.series[index]
+        return Route(
+            series: index, columns: series.columns,
+            line: position(of: MemberCharts.Line(source: source.key, name: name, width: source.width)),
+            isGauge: series.family.isGauge, showsName: source.key == ChartSource.tableRequests.key)
     }
 
     private mutating func position(of line: MemberCharts.Line) -> Int {

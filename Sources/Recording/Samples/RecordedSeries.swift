@@ -9,6 +9,9 @@ package struct RecordedSeries: Sendable {
     /// The label values joined by commas, as in `MetricReadings`. It is not stored, because charts never need it.
     var key: String { labelValues.count == 1 ? labelValues[0] : labelValues.joined(separator: ",") }
 
+    /// Returns the value of a label, which is empty if the metric lacks it.
+    func label(_ name: String) -> String { family.labels.firstIndex(of: name).map { labelValues[$0] } ?? "" }
+
     /// The labels as on the metrics page: `a="1",b="2"`.
     package var labels: [UInt8] {
         var text: [UInt8] = []

@@ -2,6 +2,7 @@
 
 CLIENTS = 'operation!~"health|metrics|cluster|debug|preflight|unknown|invalid"'
 TIMED = f'{CLIENTS},operation!~"import|export|changes"'
+THROTTLED = 'result="ThrottlingException"'
 REQUESTS = "hedgehog_http_requests_total"
 LATENCY = "hedgehog_http_request_latency_seconds"
 DURATION = "hedgehog_http_request_duration_seconds"
@@ -45,7 +46,7 @@ QUERIES = {
     "summary": OVERVIEW | {"Latency, p99": percentile(99, LATENCY, "node", TIMED), "Disk sync, mean": MEAN_SYNC},
     "overview": OVERVIEW,
     "operations": requests_by("operation", LATENCY) | {
-        "Throttled DynamoDB requests": rate("hedgehog_http_throttled_total", "operation")},
+        "Throttled DynamoDB requests": rate("hedgehog_dynamodb_requests_total", "operation", THROTTLED)},
     "tables": requests_by("table", DURATION),
     "statuses": requests_by("status", DURATION) | {
         "Share of the requests": f"{rate(REQUESTS, 'status', CLIENTS)} / scalar({rate(REQUESTS, where=CLIENTS)})"},

@@ -1,0 +1,88 @@
+"""The console's charts and Grafana's panels show an application that uses both APIs and reads a stream."""
+
+import json
+
+import pytest
+from dashboard_queries import board_questions, filled
+from harness.checks import wait_until
+from harness.dynamo_values import item, values
+from harness.prometheus_server import PrometheusServer
+from harness.repetition import repeated
+from harness.streams import create_stream
+from harness.tables import attempt, call
+
+pytestmark = pytest.mark.xdist_group("charts")
+
+# Only the last of these is native. The others count as scan_items, patch_item and get_item in the metrics of HTTP.
+OPERATIONS = {"GetRecords", "UpdateItem", "GetItem", "get_item"}
+
+
+@pytest.fixture(scope="module")
+def shop(module_cluster):
+    def act():
+        consumer.poll()
+        shop.call("UpdateItem", "orders", Key=item(id="a"), UpdateExpression="ADD n :one", **values(one=1))
+        shop.get("orders", id="a")
+        attempt(shop.next_node, "GET", "carts/items/a")
+
+    shop = module_cluster()
+    call(shop.first, "POST", "", {"name": "carts"})
+    consumer = create_stream(shop, "orders")
+    with repeated(act, 0.1):
+        yield shop
+
+
+@pytest.fixture(scope="module")
+def watcher(request, shop):
+    server = PrometheusServer(shop.folder / "prometheus")
+    request.addfinalizer(server.end)
+    targets = [{"targets": [node.host_port], "labels": {"node_id": node.node_id}} for node in shop.nodes]
+    job = {"job_name": "hedgehogdb", "scrape_interval": "1s", "static_configs": targets}
+    server.start(json.dumps({"scrape_configs": [job]}))
+    return server
+
+
+def panel(watcher, title, table=".*"):
+    """Returns the present value of each line of a panel's first query that is above 0, by its operation."""
+    question = next(question for question in board_questions() if question.title == title)
+    query = filled(question.text, rate_interval="5s", job="hedgehogdb", node=".*", table=table)
+    lines = watcher.ask("query", query=query)["result"]
+    return {line["metric"]["operation"]: float(line["value"][1]) for line in lines if float(line["value"][1]) > 0}
+
+
+def charts(shop, view):
+    """Returns the values of each line, by the title of its chart and its name."""
+    answer = shop.first.ask("GET", f"/api/v1/cluster/charts?view={view}").json()
+    return {chart["title"]: {line["name"]: line["highest"] for line in chart["lines"]} for chart in answer["charts"]}
+
+
+@pytest.mark.parametrize("title, table, expected", [
+    ("Request rate by operation", ".*", OPERATIONS),
+    ("Request rate by operation", "carts", {"get_item"}),
+    ("Request rate by table and operation", "orders", OPERATIONS - {"get_item"}),
+    ("Scans, queries, counts and table listings", ".*", {"GetRecords"}),
+    ("Client errors (4xx) by operation", ".*", {"get_item"}),
+    ("p50 latency by operation", ".*", OPERATIONS),
+    ("p95 latency by operation", ".*", OPERATIONS),
+    ("p99 latency by operation", ".*", OPERATIONS),
+])
+def test_panel_has_the_names_of_dynamodb(watcher, title, table, expected):
+    wait_until(lambda: panel(watcher, title, table).keys() == expected, f"{title} has the lines {expected}")
+
+
+def test_charts_have_the_names_of_dynamodb(shop):
+    wait_until(lambda: charts(shop, "operations")["Requests"].keys() >= OPERATIONS, "a sample has the requests")
+    operations = charts(shop, "operations")
+    for title in "Requests", "Error rate (5xx)", "Latency, p99":
+        assert operations[title].keys() >= OPERATIONS
+        assert operations[title].keys().isdisjoint({"scan_items", "patch_item"})
+
+
+def test_charts_count_each_request_once(shop):
+    def agree():
+        total = sum(filter(None, charts(shop, "overview")["Requests"].get("", [])))
+        parts = sum(sum(filter(None, line)) for line in charts(shop, "operations")["Requests"].values())
+        return total > 0 and parts == pytest.approx(total, rel=1e-4)
+
+    # A sample may arrive between the two answers.
+    wait_until(agree, "the lines of the operations add up to all requests")
