@@ -147,6 +147,27 @@ struct ChartTests {
         #expect(try answer.line("UpdateItem", of: "Throttled DynamoDB requests").highest == [2])
     }
 
+    /// The member first reads the trigger in its second sample, and sees 100 more records in the sample `burst`.
+    private static func run(burst: Int) throws -> RecordedRun {
+        let run = RecordedRun()
+        try run.sample()
+        let records = run.registry.counter(.triggerRecords, "orders/mailer")
+        run.registry.increment(records, by: 5_000)
+        run.registry.set(run.registry.gauge(.triggerLag, "orders/mailer"), to: 7_000_000_000)
+        for sample in 1...4 {
+            if sample == burst { run.registry.increment(records, by: 100) }
+            try run.sample()
+        }
+        return run
+    }
+
+    @Test("A trigger counts once, although all members report it", arguments: [[3], [2, 3, 3], [3, 3, 4], [3, 3, 3, 3]])
+    func trigger(bursts: [Int]) throws {
+        let answer = try Self.answer(.triggers, on: Self.grid(seconds: 40), of: try bursts.map(Self.run(burst:)))
+        #expect(try answer.line("orders/mailer", of: "Lag").highest == [7, 7, 7, 7])
+        #expect(try answer.line("orders/mailer", of: "Handled records").highest == [0, 0, 10, 0])
+    }
+
     @Test("A member's part that is changed at any place causes no trap")
     func damagedPart() throws {
         let grid = Self.grid(seconds: 30)

@@ -26,8 +26,9 @@ function periodsOf({steps, step}, test) {
 }
 
 /** Returns the lines of each chart. A node has one colour in all views. `others` keeps that of any other name. */
-function linesOf({steps, charts, nodes}, view, others) {
-  const names = charts.map((_, index) => inOrder(steps.flatMap((step) => [...step.charts[index].keys()])));
+function linesOf({steps, charts, nodes}, {view, only}, others) {
+  const names = charts.map((_, index) => inOrder(steps.flatMap((step) => [...step.charts[index].keys()]))
+    .filter((name) => only === undefined || name === only));
   const members = inOrder(nodes);
   const isNew = (name) => !COLOURS.has(name) && !members.includes(name) && !others.includes(name);
   others.push(...new Set(names.flat().filter(isNew)));
@@ -84,10 +85,13 @@ function absence({isRecorded}) {
     isRecorded ? "A new cluster has its first ones after 20 s." : "A node records none with --history-size 0.");
 }
 
-/** Makes the charts in `place`. `onZoom` gets the period that the user chooses. */
-export function board(place, view, onZoom) {
+/**
+ * Makes the charts in `place`. `onZoom` gets the period that the user chooses. Small charts stand in one row, and with
+ * `only` they have just the line of that name.
+ */
+export function board(place, view, onZoom, {isSmall = false, only} = {}) {
   const warning = element("div", {});
-  const cards = element("div", {class: view === "summary" ? "cards small" : "cards"});
+  const cards = element("div", {class: isSmall ? "cards small" : "cards"});
   const remarks = element("div", {}, element("p", {class: "empty"}, "Reading the history …"));
   show(place, warning, cards, remarks);
   const otherNames = [];
@@ -166,16 +170,16 @@ export function board(place, view, onZoom) {
     recording = latest;
     cards.hidden = recording.isComplete && !recording.steps.some((step) => step.isSampled);
     cards.setAttribute("aria-busy", String(!recording.isComplete));
-    show(warning, silentNotice(recording.silent, view === "summary" ? "gaps" : "notice"));
+    show(warning, silentNotice(recording.silent, isSmall ? "gaps" : "notice"));
     show(remarks, cards.hidden ? absence(recording) : remarksOf(recording));
     if (cards.hidden) return;
     if (plots.length === 0) {
-      plots = recording.charts.map((chart) => plot(chart, view === "summary"));
+      plots = recording.charts.map((chart) => plot(chart, isSmall));
       plots.forEach(listen);
       show(cards, plots.map(({made}) => made));
     }
     const bands = () => bandsOf(recording, incidents);
-    for (const [index, lines] of linesOf(recording, view, otherNames).entries()) {
+    for (const [index, lines] of linesOf(recording, {view, only}, otherNames).entries()) {
       plots[index].draw({recording, lines, bands});
     }
   }

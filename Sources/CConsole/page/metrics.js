@@ -10,11 +10,13 @@ import {timeline} from "./timeline.js";
 const INCIDENTS = 10;
 const SEARCH_MILLISECONDS = 60_000;
 export const VIEWS = {overview: "Overview", operations: "Operations", tables: "Tables", statuses: "Statuses",
-  nodes: "Nodes", replication: "Replication", phases: "Where time goes", storage: "Storage", processes: "Processes"};
+  nodes: "Nodes", replication: "Replication", phases: "Where time goes", storage: "Storage", processes: "Processes",
+  triggers: "Triggers"};
 const REMARKS = {
   tables: "Each node names its five busiest tables. A table without a name counts among the others, and has a gap. "
     + "Latencies below 1 ms are not resolved here.",
   statuses: "Latencies below 1 ms are not resolved here. A throttled DynamoDB request has the status 400.",
+  triggers: "The lag is the age of the oldest record that waits. Failures are those of invocations and starts.",
 };
 
 function rangeOf(query) {
@@ -78,6 +80,14 @@ export async function showMetrics(place, {names: [view = "overview"], query, unt
 
 /** Shows the four small charts, whose zoom leads to the dashboards. Returns `mark` for incidents, and `stop`. */
 export function followSummary(place, range) {
-  const {draw, mark, fail} = board(place, "summary", (times) => { location.hash = metricsAddress("overview", times); });
+  const onZoom = (times) => { location.hash = metricsAddress("overview", times); };
+  const {draw, mark, fail} = board(place, "summary", onZoom, {isSmall: true});
   return {mark, stop: followCharts("summary", range, draw, fail)};
+}
+
+/** Shows the last hour of one trigger, whose `name` is TABLE/NAME. Returns a function that ends this. */
+export function followTrigger(place, name) {
+  const onZoom = (times) => { location.hash = metricsAddress("triggers", times); };
+  const {draw, fail} = board(place, "triggers", onZoom, {isSmall: true, only: name});
+  return followCharts("triggers", {length: LENGTHS["1h"]}, draw, fail);
 }

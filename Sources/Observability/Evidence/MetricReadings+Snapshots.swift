@@ -4,7 +4,7 @@ extension MetricReadings {
     package static let lastingCounters: Set<String> = Set(
         [
             MetricFamily.hintsStored, .hintsDelivered, .hintsSuperseded, .hintsDropped, .processCPU, .processorWaits,
-            .systemPressure, .memoryEvents, .threadCPU,
+            .systemPressure, .memoryEvents, .threadCPU, .triggerInvocationFailures, .triggerRecords,
         ].map(\.name))
 
     /// Compares two snapshots of the same run of a node.

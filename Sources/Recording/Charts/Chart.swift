@@ -35,7 +35,7 @@ struct Chart: Sendable {
 
     /// Whether an answer may leave out a line that is always 0, because no value of it can be unknown.
     var omitsZeros: Bool {
-        guard case .plain = value, source.family.kind == .counter else { return false }
-        return source.grouping != .node && source.grouping != .table
+        guard case .plain = value else { return false }
+        return source.hasZeros && source.grouping != .node
     }
 }

@@ -11,6 +11,7 @@ struct ChartSource: Sendable {
         static let table: Grouping = .labels(["table"])
         static let status: Grouping = .labels(["status"])
         static let target: Grouping = .labels(["target_node"])
+        static let trigger: Grouping = .labels(["trigger"])
     }
 
     enum Selection: String, Sendable {
@@ -61,6 +62,12 @@ struct ChartSource: Sendable {
 
     /// The numbers of one line: a histogram has its buckets, the count above them, and its sum.
     var width: Int { bounds.isEmpty ? 1 : bounds.count + 2 }
+
+    /// Whether all members report the same values, which must not be added up.
+    var isShared: Bool { grouping == .trigger }
+
+    /// Whether a line without numbers is 0. Otherwise it is unknown, like a trigger that did not exist yet.
+    var hasZeros: Bool { family.kind == .counter && grouping != .table && !isShared }
 
     /// The metric with the part of `family` that moves from the lines of native operations to those of DynamoDB's. A
     /// history of version 0.5.0 lacks it, so its requests stay where they are.

@@ -4,17 +4,30 @@ internal import Observability
 struct ChartSums {
     final class Line {
         let width: Int
+        /// A shared line keeps the number of each member, until `takeMedians` has chosen among them.
+        private let isShared: Bool
         /// By slot. It is empty where no member has numbers.
         private(set) var numbers: [[Double]]
 
-        init(width: Int, slots: Int) {
-            self.width = width
+        init(of source: ChartSource, slots: Int) {
+            precondition(!source.isShared || source.width == 1, "a histogram has no median")
+            width = source.width
+            isShared = source.isShared
             numbers = Array(repeating: [], count: slots)
         }
 
         fileprivate func add(at slot: Int, _ value: (Int) -> Double) {
+            if isShared { return numbers[slot].append(value(0)) }
             if numbers[slot].isEmpty { numbers[slot] = Array(repeating: 0, count: width) }
             for column in 0..<width { numbers[slot][column] += value(column) }
+        }
+
+        fileprivate func takeMedians() {
+            guard isShared else { return }
+            for slot in numbers.indices where numbers[slot].count > 1 {
+                let sorted = numbers[slot].sorted()
+                numbers[slot] = [(sorted[(sorted.count - 1) / 2] + sorted[sorted.count / 2]) / 2]
+            }
         }
 
         fileprivate func move(at slot: Int, to other: Line) {
@@ -66,7 +79,7 @@ struct ChartSums {
 
     private mutating func line(_ name: String, of source: ChartSource) -> Line {
         if let known = lines[source.key]?[name] { return known }
-        let line = Line(width: source.width, slots: grid.slots)
+        let line = Line(of: source, slots: grid.slots)
         lines[source.key, default: [:]][name] = line
         return line
     }
@@ -75,6 +88,12 @@ struct ChartSums {
         guard tables.contains(where: { $0.name == ChartSource.otherTables && $0.requests > 0 }) else { return }
         let names = Set(tables.map(\.name))
         namedTables[slot] = namedTables[slot]?.intersection(names) ?? names
+    }
+
+    /// Members see the same burst in one of two adjacent slots, and the median has it once. [With the highest value: it
+    /// counts in both slots. With the value of one member: the line is wrong while that member is cut off.]
+    func takeMedians() {
+        for line in lines.values.flatMap(\.values) { line.takeMedians() }
     }
 
     /// Members choose their five tables on their own. A table that one of them may count among the others has no known

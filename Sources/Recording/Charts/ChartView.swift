@@ -4,7 +4,7 @@ internal import Observability
 package enum ChartView: String, CaseIterable, Sendable {
     /// The four small charts beside the verdict and the history.
     case summary
-    case overview, operations, tables, statuses, nodes, replication, phases, storage, processes
+    case overview, operations, tables, statuses, nodes, replication, phases, storage, processes, triggers
 
     var charts: [Chart] {
         switch self {
@@ -20,6 +20,7 @@ package enum ChartView: String, CaseIterable, Sendable {
         case .phases: Self.phaseCharts
         case .storage: Self.storageCharts
         case .processes: Self.processCharts
+        case .triggers: Self.triggerCharts
         }
     }
 
@@ -108,5 +109,11 @@ package enum ChartView: String, CaseIterable, Sendable {
         Chart("Time in stalls", .share, ChartSource(.eventLoopStalled, by: .node)),
         Chart("Open connections", .count, ChartSource(.httpConnections, by: .node)),
         Chart("Open file descriptors", .count, ChartSource(.processOpenFDs, by: .node)),
+    ]
+
+    private static let triggerCharts: [Chart] = [
+        Chart("Lag", .seconds, ChartSource(.triggerLag, by: .trigger)),
+        Chart("Failures", .perSecond, ChartSource(.triggerInvocationFailures, by: .trigger)),
+        Chart("Handled records", .perSecond, ChartSource(.triggerRecords, by: .trigger)),
     ]
 }

@@ -23,6 +23,7 @@ package struct ClusterCharts {
             do { try sums.add(member) } catch { unreadable.append((member.node, "its report cannot be read")) }
         }
         sums.moveUnnamedTables()
+        sums.takeMedians()
         isSampled = (0..<grid.slots).map { slot in sums.sampled.values.contains { $0[slot] } }
     }
 
@@ -94,11 +95,11 @@ package struct ClusterCharts {
         }
     }
 
-    /// A counter without numbers has not grown, if its node has a sample. A gauge or a table without them is unknown.
+    /// A counter without numbers has not grown, if its node has a sample. A gauge without them is unknown.
     private func values(of name: String, in source: ChartSource) -> [Double?] {
         let line = sums.lines[source.key]?[name]
         let hasSample = source.grouping == .node ? sums.sampled[name] ?? isSampled : isSampled
-        let hasZeros = source.family.kind == .counter && source.grouping != .table
+        let hasZeros = source.hasZeros
         let scale: Double = source.family.unit == .seconds ? 1e6 : 1
         return (0..<grid.slots).map { slot in
             line?.numbers[slot].first.map { $0 / scale } ?? (hasZeros && hasSample[slot] ? 0 : nil)

@@ -7,6 +7,8 @@ struct LineSummer {
         let columns: Range<Int>
         let line: Int
         let isGauge: Bool
+        /// Whether its line is written even without growth, because an absent line is unknown.
+        let isAlwaysWritten: Bool
         let showsName: Bool
         /// Whether the line loses these requests, because another line has them under their DynamoDB name.
         var isSubtracted = false
@@ -27,7 +29,7 @@ struct LineSummer {
         self.node = node
     }
 
-    /// Writes the gauges, the lines that have grown, and the requests of each table that has a name.
+    /// Writes the gauges and shared lines, the lines that have grown, and the requests of each table that has a name.
     mutating func writeSums(of block: SampleBlock, to output: inout ChunkOutput) {
         route(block)
         var written: [Int] = []
@@ -35,8 +37,8 @@ struct LineSummer {
         for route in routes where !block.series[route.series].hasEnded {
             let last = route.columns.upperBound - 1
             // In the sample in which a table gets its name, its series are 0, and its growth is among the others'.
-            let isWritten = route.isGauge || block.steps[last] != 0 || (route.showsName && block.totals[last] != 0)
-            guard isWritten else { continue }
+            let isNamed = route.showsName && block.totals[last] != 0
+            guard route.isAlwaysWritten || isNamed || block.steps[last] != 0 else { continue }
             if !written.contains(route.line) { written.append(route.line) }
             if route.isSubtracted { reduced.insert(route.line) }
             for (offset, column) in route.columns.enumerated() {
@@ -93,7 +95,8 @@ struct LineSummer {
         return Route(
             series: index, columns: series.columns,
             line: position(of: MemberCharts.Line(source: source.key, name: name, width: source.width)),
-            isGauge: series.family.isGauge, showsName: source.key == ChartSource.tableRequests.key)
+            isGauge: series.family.isGauge, isAlwaysWritten: series.family.isGauge || source.isShared,
+            showsName: source.key == ChartSource.tableRequests.key)
     }
 
     private mutating func position(of line: MemberCharts.Line) -> Int {

@@ -18,6 +18,10 @@ def gauge(metric, by="node"):
     return f"sum by ({by}) ({metric})"
 
 
+def shared(series):
+    return f"quantile by (trigger) (0.5, {series})"
+
+
 def percentile(percent, metric, by="", where=""):
     return f"histogram_quantile({percent / 100}, {rate(metric + '_bucket', 'le,' + by, where)})"
 
@@ -84,5 +88,10 @@ QUERIES = {
         "Time in stalls": rate("hedgehog_event_loop_stalled_seconds_total", "node"),
         "Open connections": gauge("hedgehog_http_connections"),
         "Open file descriptors": gauge("process_open_fds"),
+    },
+    "triggers": {
+        "Lag": shared("hedgehog_trigger_lag_seconds"),
+        "Failures": shared("rate(hedgehog_trigger_failures_total[10s])"),
+        "Handled records": shared("rate(hedgehog_trigger_records_total[10s])"),
     },
 }

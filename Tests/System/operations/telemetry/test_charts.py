@@ -8,8 +8,9 @@ from harness.checks import wait_until
 from harness.dynamo_values import item, values
 from harness.prometheus_server import PrometheusServer
 from harness.repetition import repeated
-from harness.streams import create_stream
+from harness.streams import create_stream, stream
 from harness.tables import attempt, call
+from harness.triggers import Trigger
 
 pytestmark = pytest.mark.xdist_group("charts")
 
@@ -86,3 +87,20 @@ def test_charts_count_each_request_once(shop):
 
     # A sample may arrive between the two answers.
     wait_until(agree, "the lines of the operations add up to all requests")
+
+
+def test_trigger_counts_once_although_each_node_reports_it(shop, tmp_path, request):
+    def line(title):
+        return [value for value in charts(shop, "triggers")[title].get("letters/mailer", []) if value is not None]
+
+    shop.create("letters", stream(), id="S")
+    trigger = Trigger(shop, "letters", tmp_path)
+    request.addfinalizer(trigger.end)
+    trigger.start()
+    wait_until(lambda: line("Lag"), "the trigger has a line", 120)
+    for number in range(20):
+        shop.call("PutItem", "letters", Item=item(id="a", n=number))
+    # A step has 10 s. The rate of a sample that is late on a busy machine is a little lower.
+    wait_until(lambda: 10 * sum(line("Handled records")) > 10, "the chart has the records", 120)
+    assert 10 * sum(line("Handled records")) < 45
+    assert set(line("Failures")) == {0}
