@@ -161,11 +161,35 @@ struct ChartTests {
         return run
     }
 
-    @Test("A trigger counts once, although all members report it", arguments: [[3], [2, 3, 3], [3, 3, 4], [3, 3, 3, 3]])
+    @Test("A trigger that all members report counts once", arguments: [[3], [2, 3, 3], [3, 3, 4], [3, 3, 3, 3]])
     func trigger(bursts: [Int]) throws {
         let answer = try Self.answer(.triggers, on: Self.grid(seconds: 40), of: try bursts.map(Self.run(burst:)))
         #expect(try answer.line("orders/mailer", of: "Lag").highest == [7, 7, 7, 7])
         #expect(try answer.line("orders/mailer", of: "Handled records").highest == [0, 0, 10, 0])
+    }
+
+    @Test("A frozen node serves no requests, also in a range that begins during the freeze")
+    func frozen() throws {
+        let frozen = RecordedRun()
+        try frozen.sample()
+        frozen.registry.increment(frozen.registry.counter(.httpRequests, "GET", "get_item", "2xx", ""), by: 80)
+        frozen.registry.increment(frozen.registry.counter(.eventLoopStalled), by: 30_000_000_000)
+        frozen.freeze(milliseconds: 30_000)
+        try frozen.sample()
+        let survivor = RecordedRun()
+        let errors = survivor.registry.counter(.httpRequests, "GET", "get_item", "5xx", "")
+        for _ in 0...4 {
+            try survivor.sample()
+            survivor.registry.increment(errors, by: 20)
+        }
+        let whole = Self.grid(seconds: 40)
+        let late = ChartGrid((RecordedRun.start + 10_000)...(RecordedRun.start + 40_000), stepMilliseconds: 10_000)
+        for (grid, shares) in [(whole, [0.2, 1, 1, 1]), (late, [1, 1, 1])] {
+            let overview = try Self.answer(.overview, on: grid, of: [frozen, survivor])
+            #expect(try overview.line("", of: "Error rate (5xx)").highest == shares)
+        }
+        let processes = try Self.answer(.processes, on: whole, of: [frozen])
+        #expect(try processes.line("node-1", of: "Time in stalls").highest == [0.75, 0.75, 0.75, 0.75])
     }
 
     @Test("A member's part that is changed at any place causes no trap")

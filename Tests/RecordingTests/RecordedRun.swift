@@ -47,6 +47,12 @@ final class RecordedRun {
         return store(try #require(chunk))
     }
 
+    /// Lets time pass without a sample.
+    func freeze(milliseconds: UInt64) {
+        now += milliseconds
+        uptime += milliseconds
+    }
+
     func reader() -> HistoryReader {
         HistoryReader(names: Array(files.keys) + ["runs"]) { [self] name in
             loaded.append(name)

@@ -7,6 +7,7 @@ struct LineSummer {
         let columns: Range<Int>
         let line: Int
         let isGauge: Bool
+        let spread: SamplePart.Spread
         /// Whether its line is written even without growth, because an absent line is unknown.
         let isAlwaysWritten: Bool
         let showsName: Bool
@@ -30,11 +31,11 @@ struct LineSummer {
     }
 
     /// Writes the gauges and shared lines, the lines that have grown, and the requests of each table that has a name.
-    mutating func writeSums(of block: SampleBlock, to output: inout ChunkOutput) {
+    mutating func writeSums(of block: SampleBlock, in part: SamplePart, to output: inout ChunkOutput) {
         route(block)
         var written: [Int] = []
         var reduced: Set<Int> = []
-        for route in routes where !block.series[route.series].hasEnded {
+        for route in routes where !block.series[route.series].hasEnded && part.has(route.spread) {
             let last = route.columns.upperBound - 1
             // In the sample in which a table gets its name, its series are 0, and its growth is among the others'.
             let isNamed = route.showsName && block.totals[last] != 0
@@ -42,7 +43,7 @@ struct LineSummer {
             if !written.contains(route.line) { written.append(route.line) }
             if route.isSubtracted { reduced.insert(route.line) }
             for (offset, column) in route.columns.enumerated() {
-                let number = route.isGauge ? block.totals[column] : block.steps[column]
+                let number = part.portion(of: route.isGauge ? block.totals[column] : block.steps[column], route.spread)
                 sums[route.line][offset] &+= route.isSubtracted ? 0 &- number : number
             }
         }
@@ -95,7 +96,8 @@ struct LineSummer {
         return Route(
             series: index, columns: series.columns,
             line: position(of: MemberCharts.Line(source: source.key, name: name, width: source.width)),
-            isGauge: series.family.isGauge, isAlwaysWritten: series.family.isGauge || source.isShared,
+            isGauge: series.family.isGauge, spread: SamplePart.Spread(of: source),
+            isAlwaysWritten: series.family.isGauge || source.isShared,
             showsName: source.key == ChartSource.tableRequests.key)
     }
 

@@ -41,10 +41,12 @@ package struct MemberCharts: Codable, Sendable {
         }
         let margin = TimelineLimits.interruptionMilliseconds
         reader.samples(in: grid.range.widened(before: margin, after: margin), where: isWanted) { sample in
-            output.count(slots.lowerBound)
-            output.count(slots.count)
-            output.number(sample.head.spanMilliseconds)
-            summer.writeSums(of: sample.block, to: &output)
+            for piece in sample.head.pieces(of: slots, on: grid) where !piece.slots.isEmpty {
+                output.count(piece.slots.lowerBound)
+                output.count(piece.slots.count)
+                output.number(piece.spanMilliseconds)
+                summer.writeSums(of: sample.block, in: piece.part, to: &output)
+            }
         }
         var text: [UInt8] = []
         text.appendBase64(output.bytes[...])
@@ -75,6 +77,20 @@ package struct MemberCharts: Codable, Sendable {
 }
 
 extension SampleHead {
+    fileprivate typealias Piece = (part: SamplePart, slots: Range<Int>, spanMilliseconds: UInt64)
+
+    /// Divides the slots of a late sample where its stall begins, which may be before the grid.
+    fileprivate func pieces(of slots: Range<Int>, on grid: ChartGrid) -> [Piece] {
+        guard spanMilliseconds > SamplePart.lateMilliseconds else { return [(.whole, slots, spanMilliseconds)] }
+        let due = ChartGrid.slotMilliseconds
+        let isInGrid = grid.slot(after: startMilliseconds + due) > 0
+        let stall = isInGrid ? slots.dropFirst() : slots
+        return [
+            (.beforeStall(share: Double(due) / Double(spanMilliseconds)), slots.lowerBound..<stall.lowerBound, due),
+            (.stall, stall, spanMilliseconds),
+        ]
+    }
+
     fileprivate func follows(_ earlier: SampleHead) -> Bool {
         Int64(bitPattern: startMilliseconds &- earlier.milliseconds).magnitude <= RecordingLimits.leapMilliseconds
     }
