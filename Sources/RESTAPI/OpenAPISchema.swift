@@ -442,8 +442,9 @@ enum OpenAPISchema: String, CaseIterable {
             "sampled":{"type":"array","items":{"type":"boolean"}},"members":{"type":"array","items":{"type":"object"}},\
             "silent":{"type":"array","items":{"type":"object"}},"charts":{"type":"array","items":{"type":"object",\
             "required":["title","unit","lines"],"properties":{"title":{"type":"string"},"unit":{"type":"string"},\
-            "metric":{"type":"string"},"omits_zeros":{"type":"boolean"},"lines":{"type":"array","items":{\
-            "type":"object","required":["name","highest"],"properties":{"name":{"type":"string"},\
+            "metric":{"type":"string"},"omits_zeros":{"type":"boolean"},"stacked":{"type":"boolean"},\
+            "lines":{"type":"array","items":{"type":"object","required":["name","highest"],"properties":{\
+            "name":{"type":"string"},"latest":{},"mean":{"type":"array","items":{}},\
             "highest":{"type":"array","items":{}},"lowest":{"type":"array","items":{}}}}}}}}}}
             """
         case .patterns:

@@ -10,6 +10,8 @@ struct ChartTests {
             let name: String
             let highest: [Double?]
             let lowest: [Double?]?
+            let mean: [Double?]?
+            let latest: Double?
         }
 
         struct Drawn: Decodable {
@@ -190,6 +192,21 @@ struct ChartTests {
         }
         let processes = try Self.answer(.processes, on: whole, of: [frozen])
         #expect(try processes.line("node-1", of: "Time in stalls").highest == [0.75, 0.75, 0.75, 0.75])
+    }
+
+    @Test("In a long step, the means of shares add up to the whole, and a line has its latest value")
+    func longStep() throws {
+        let run = RecordedRun()
+        let counters = ["2xx", "5xx"].map { run.registry.counter(.httpRequests, "GET", "get_item", $0, "") }
+        try run.sample()
+        for status in [0, 1, 1, 1] {
+            run.registry.increment(counters[status], by: 50)
+            try run.sample()
+        }
+        let answer = try Self.answer(.statuses, on: Self.grid(seconds: 40, step: 40), of: [run])
+        #expect(answer.charts[0].lines.map(\.highest) == [[5], [5]])
+        #expect(answer.charts[0].lines.map(\.latest) == [0, 5])
+        #expect(answer.charts[1].lines.map(\.mean) == [[0.25], [0.75]])
     }
 
     @Test("A member's part that is changed at any place causes no trap")

@@ -33,6 +33,9 @@ struct Chart: Sendable {
 
     var sources: [ChartSource] { if case .share(let whole) = value { [source, whole] } else { [source] } }
 
+    /// Whether its lines are the parts of one whole.
+    var isStacked: Bool { if case .share(let whole) = value { whole.grouping != source.grouping } else { false } }
+
     /// Whether an answer may leave out a line that is always 0, because no value of it can be unknown.
     var omitsZeros: Bool {
         guard case .plain = value else { return false }

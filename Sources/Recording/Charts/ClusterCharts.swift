@@ -54,14 +54,21 @@ package struct ClusterCharts {
         json.member("unit", chart.unit.rawValue)
         json.member("metric", chart.source.family.name)
         json.member("omits_zeros", chart.omitsZeros)
+        json.member("stacked", chart.isStacked)
         json.array("lines", curves(of: chart).filter { $0.values.contains { $0 != nil } }) { json, curve in
-            json.object { json in
-                json.member("name", curve.name)
-                json.array("highest", grid.steps) { $0.rounded(curve.values[$1].lazy.compactMap(\.self).max()) }
-                guard grid.slotsPerStep > 1 else { return }
-                json.array("lowest", grid.steps) { $0.rounded(curve.values[$1].lazy.compactMap(\.self).min()) }
-            }
+            json.object { write(curve, isStacked: chart.isStacked, to: &$0) }
         }
+    }
+
+    private func write(_ curve: Curve, isStacked: Bool, to json: inout JSONWriter) {
+        let steps = grid.steps.map { curve.values[$0].compactMap(\.self) }
+        json.member("name", curve.name)
+        json.array("highest", steps) { $0.rounded($1.max()) }
+        guard grid.slotsPerStep > 1 else { return }
+        json.array("lowest", steps) { $0.rounded($1.min()) }
+        json.member("latest") { $0.rounded(curve.values.last ?? nil) }
+        // The highest shares of a step add up to more than the whole.
+        if isStacked { json.array("mean", steps) { $0.rounded($1.isEmpty ? nil : $1.reduce(0, +) / Double($1.count)) } }
     }
 
     private func curves(of chart: Chart) -> [Curve] {
