@@ -24,6 +24,7 @@ struct OpenAPIParameter {
         case "moments": return Self(description: "Times in milliseconds since 1970, separated by commas.")
         case "history_file": return Self(description: "The name of the file to copy.")
         case "with_keys": return Self(description: "Leaves the keys of items in the copy.", schema: flag)
+        case "minutes": return Self(description: "Adds the sums of each minute, for up to an hour.", schema: flag)
         default: return named(name)
         }
     }

@@ -465,7 +465,8 @@ enum OpenAPISchema: String, CaseIterable {
             "deleted":{"type":"integer"},"failed":{"type":"integer"},"refused":{"type":"integer"},\
             "invalid":{"type":"integer"},"abandoned":{"type":"integer"},"condition_failed":{"type":"integer"},\
             "p50_ms":{"type":"number"},"p99_ms":{"type":"number"},"new_since":{"type":"string"},\
-            "new_connections":{"type":"integer"},"advice":{"type":"string"}}}
+            "new_connections":{"type":"integer"},"advice":{"type":"string"},\
+            "minutes":{"type":"array","items":{"type":"object"}}}}
             """
         case .topRow:
             """

@@ -11,6 +11,8 @@ package enum WorkloadLimits {
     static let reportedClients: Int = 3
     package static let reportedPatterns: Int = 100
     package static let recordedPatterns: Int = 8
+    /// The longest time for which a report has the sums of each minute.
+    package static let chartedMinutes = 60
 
     /// A pattern gets advice if it has this share of the work, and reads this many rows for a request, and so many
     /// times the rows that it needs.

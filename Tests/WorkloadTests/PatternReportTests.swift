@@ -37,6 +37,20 @@ struct PatternReportTests {
         #expect(report[Self.scan(0, table: "t0").withOtherForms] != nil)
     }
 
+    @Test("The recorded minutes of two members that are out of step add up by the minutes of the clock")
+    func minutes() {
+        var sum = PatternReport()
+        for period in [60_000..<120_000, 105_000..<165_000] as [Range<UInt64>] {
+            var member = PatternReport()
+            member.add(Self.scan(1), requests: 40, work: 400)
+            member.spread(over: period)
+            sum.add(report: member.json())
+        }
+        let expected =
+            #""minutes":[{"at_ms":60000,"requests":50,"work":500},{"at_ms":120000,"requests":30,"work":300}]"#
+        #expect(String(decoding: sum.json(), as: UTF8.self).contains(expected))
+    }
+
     @Test("A costly pattern of a late minute gets a row, although earlier ones have taken all")
     func latePattern() {
         var day = PatternReport()

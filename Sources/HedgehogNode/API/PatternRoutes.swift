@@ -12,10 +12,14 @@ struct PatternRoutes {
         let samples: [TrafficSample]
         let newcomers: Newcomers
         let visible: TableSelection
+        /// The time of the samples; nil if the range is too long for the sums of each minute.
+        let period: Range<UInt64>?
 
         func report(adding recorded: PatternReport = PatternReport()) -> PatternReport {
+            var unrecorded = PatternReport(samples.filter { visible.includes($0.pattern.table) })
+            if let period { unrecorded.spread(over: period) }
             var report = recorded
-            report.add(PatternReport(samples.filter { visible.includes($0.pattern.table) }))
+            report.add(unrecorded)
             report.mark(newcomers)
             return report
         }
@@ -36,13 +40,18 @@ struct PatternRoutes {
         let ages = now.subtractingToZero(range.upperBound)...now.subtractingToZero(range.lowerBound)
         let looksBack = ages.upperBound > Self.minuteMilliseconds
         let isUnrecorded = looksBack && !past.node.history.isEnabled
+        let wantsMinutes = try query.flag("minutes")
+        let period = periodOfSamples(in: range, now: now, looksBack: looksBack)
+        if wantsMinutes, period == nil { throw .parameterRejected("minutes needs a time of at most an hour") }
         let present = Present(
             samples: workload.samples(aged: ages, onlyUnrecorded: looksBack), newcomers: workload.newcomers,
-            visible: TableSelection(table: table, client: exchange.context.client))
+            visible: TableSelection(table: table, client: exchange.context.client), period: period)
         let question = try Self.question(range, hasEnd: try query.single("until") != nil, table: table)
         let combine: @Sendable (PatternReport, MemberReports) -> [UInt8] = { [name = past.name] own, others in
             var report = own
             for body in others.bodies { report.add(report: body) }
+            // Members always send their minutes, because those of version 0.5.0 would refuse the parameter.
+            if asksMembers, !wantsMinutes { report.removeMinutes() }
             return JSONWriter.line { json in
                 json.member("since", WrittenTime.timestamp(range.lowerBound))
                 json.member("until", WrittenTime.timestamp(range.upperBound))
@@ -65,9 +74,22 @@ struct PatternRoutes {
         try relay.askOthers(.report(.patterns), query: question, for: exchange, completion: answer)
     }
 
+    private func periodOfSamples(in range: TimeRange, now: UInt64, looksBack: Bool) -> Range<UInt64>? {
+        let longest = UInt64(WorkloadLimits.chartedMinutes) * Self.minuteMilliseconds
+        guard range.upperBound - range.lowerBound <= longest else { return nil }
+        let age = looksBack ? min(workload.unrecordedMilliseconds, Self.minuteMilliseconds) : Self.minuteMilliseconds
+        return (now.subtractingToZero(age)..<now).clamped(to: range.lowerBound..<range.upperBound)
+    }
+
     private static func read(_ ends: TimeRange, from reader: HistoryReader, _ present: Present) -> PatternReport {
         var recorded = PatternReport()
-        reader.tops(in: ends) { recorded.add(report: $0.patterns, includes: present.visible.includes) }
+        reader.tops(in: ends) { top in
+            var minute = PatternReport()
+            minute.add(report: top.patterns, includes: present.visible.includes)
+            let period = top.milliseconds.subtractingToZero(minuteMilliseconds)..<top.milliseconds
+            if present.period != nil { minute.spread(over: period) }
+            recorded.add(minute)
+        }
         return present.report(adding: recorded)
     }
 

@@ -35,6 +35,9 @@ final class WorkloadWatch {
 
     var newcomers: Newcomers { changes.newcomers }
 
+    /// The time since the leading patterns were last recorded.
+    var unrecordedMilliseconds: UInt64 { (EventLoop.monotonicNanoseconds() - recordNanoseconds) / 1_000_000 }
+
     /// Returns the samples whose ages in milliseconds lie in a range, with the work of the running requests so far.
     func samples(aged ages: ClosedRange<UInt64>, onlyUnrecorded: Bool = false) -> [TrafficSample] {
         let now = sampleRunningRequests()

@@ -92,7 +92,7 @@ extension Route.Report {
             RouteDefinition(
                 "/api/v1/cluster/patterns", traits: [.handlerChecksTables, .trailingSlash],
                 RouteMethod(
-                    .get, needs: .role(.read), countsAs: .debug, query: Self.patternParameters,
+                    .get, needs: .role(.read), countsAs: .debug, query: Self.patternParameters + ["minutes"],
                     OpenAPIEntry(
                         id: "getClusterPatterns", summary: "The patterns of requests with the most work, with advice",
                         answer: .patterns, failures: [.serviceUnavailable])))

@@ -93,6 +93,15 @@ package struct PatternReport: Sendable {
         return rows.count - 1
     }
 
+    /// Notes that all its requests so far fall into one period of cluster time, so that they appear in its minutes.
+    package mutating func spread(over period: Range<UInt64>) {
+        for index in rows.indices { rows[index].minutes = PatternMinutes(rows[index].load, during: period) }
+    }
+
+    package mutating func removeMinutes() {
+        for index in rows.indices { rows[index].minutes = PatternMinutes() }
+    }
+
     package mutating func mark(_ newcomers: Newcomers) {
         for index in rows.indices { rows[index].newSinceMilliseconds = newcomers.arrival(of: rows[index]) }
     }

@@ -10,6 +10,8 @@ struct PatternRow: Sendable {
     let pattern: RequestPattern
     var load: PatternLoad = PatternLoad()
     var durations: Durations = Durations()
+    /// Empty unless the report is for a chart.
+    var minutes = PatternMinutes()
     private(set) var remedy: PatternRemedy?
     /// When the pattern or its busiest client first appeared, in cluster time; nil unless that was lately.
     var newSinceMilliseconds: UInt64?
@@ -43,6 +45,7 @@ struct PatternRow: Sendable {
         newSinceMilliseconds = own.flatMap { own in other.newSinceMilliseconds.map { min(own, $0) } }
         load.add(other.load)
         durations.add(other.durations)
+        minutes.add(other.minutes)
         if other.pattern == pattern, let offered = other.remedy { offer(offered) }
         for client in other.clients { add(work: client.work, of: client.name) }
     }
@@ -74,6 +77,7 @@ extension PatternRow {
             operation: text("operation"), table: text("table"), index: text("index"), form: text("form"))
         load = PatternLoad(json)
         durations = Durations(json["durations"])
+        minutes = PatternMinutes(json["minutes"])
         remedy = json["remedy"].flatMap(PatternRemedy.init)
         newSinceMilliseconds = json["new_since_ms"].flatMap { UInt64(String(decoding: $0, as: UTF8.self)) }
         for (name, work) in JSONMembers(json["clients"] ?? []).all {
@@ -86,6 +90,7 @@ extension PatternRow {
     func writeParts(to json: inout JSONWriter) {
         writeSums(to: &json)
         json.member("durations", durations.write)
+        minutes.writeParts(to: &json)
         if let remedy { json.member("remedy", remedy.write) }
         if let newSinceMilliseconds { json.member("new_since_ms", newSinceMilliseconds) }
         let leading = clients.sorted { $0.work > $1.work }.prefix(WorkloadLimits.reportedClients)
@@ -106,6 +111,7 @@ extension PatternRow {
         }
         if let since = newSinceMilliseconds { json.member("new_since", since.timestamp) }
         if load.work >= totalWork * WorkloadLimits.advisedShare, let advice { json.member("advice", advice) }
+        minutes.writeConclusions(to: &json)
     }
 
     private func writeSums(to json: inout JSONWriter) {

@@ -104,3 +104,17 @@ def test_trigger_counts_once_although_each_node_reports_it(shop, tmp_path, reque
     wait_until(lambda: 10 * sum(line("Handled records")) > 10, "the chart has the records", 120)
     assert 10 * sum(line("Handled records")) < 45
     assert set(line("Failures")) == {0}
+
+
+def test_minutes_of_a_pattern_add_up_to_its_requests(shop):
+    def ask(query):
+        return shop.first.ask("GET", f"/api/v1/cluster/patterns?table=bills&{query}")
+
+    shop.create("bills", id="S")
+    for _ in range(200):
+        shop.get("bills", id="a")
+    row = next(row for row in ask("since=1h&minutes=true").json()["patterns"] if row["operation"] == "GetItem")
+    # Each member rounds each of its minutes.
+    assert sum(minute["requests"] for minute in row["minutes"]) == pytest.approx(row["requests"], abs=9)
+    assert all("minutes" not in row for row in ask("since=1h").json()["patterns"])
+    assert ask("since=2h&minutes=true").status == 400
