@@ -10,6 +10,7 @@ import {addressOf, periodOf} from "./timeline.js";
 const NAMED_GAPS = 3;
 const DRAG_PIXELS = 6;
 const SHORTEST_MILLISECONDS = 60_000;
+const ZERO = {high: 0, low: 0, mean: 0, last: 0};
 const COLOURS = new Map([["", "var(--accent)"], ["2xx", "var(--good)"], ["success", "var(--good)"],
   ["4xx", "var(--amber)"], ["slow", "var(--amber)"], ["5xx", "var(--bad)"], ["failed", "var(--bad)"],
   ["failure", "var(--bad)"], ["(others)", "var(--soft)"]]);
@@ -37,7 +38,7 @@ function linesOf({steps, charts, nodes}, {view, only}, others) {
     label: (name === "" || view === "operations") && LABELS.get(name) || name,
     colour: COLOURS.get(name) ?? colourAt(Math.max(members.indexOf(name), others.indexOf(name))),
     points: steps.map((step) =>
-      step.charts[index].get(name) ?? (chart.omits_zeros && step.isSampled ? {high: 0, low: 0} : undefined)),
+      step.charts[index].get(name) ?? (chart.omits_zeros && step.isSampled ? ZERO : undefined)),
   })));
 }
 
@@ -65,7 +66,7 @@ function gapSentence(subject, periods) {
 
 function remarksOf(recording) {
   const gapsOf = (node) => periodsOf(recording, (step) => step.isSampled && step.missing.includes(node));
-  const lack = recording.step > 10_000 ? "Not all samples" : "No samples";
+  const lack = recording.hasLowest ? "Not all samples" : "No samples";
   const isLate = ({oldest}) => Date.parse(oldest) > recording.since + recording.step + SHORTEST_MILLISECONDS;
   const late = recording.members.filter(isLate).map(({node_id: node, oldest}) =>
     `The history of ${node} begins at ${moment(Date.parse(oldest))}. `);
@@ -73,7 +74,7 @@ function remarksOf(recording) {
     ...inOrder(recording.nodes).map((node) => gapSentence(`${lack} of ${node}`, gapsOf(node)))];
   return [
     !recording.isComplete && element("p", {class: "gaps"}, "Reading earlier times …"),
-    recording.step > 10_000 && element("p", {class: "gaps"},
+    recording.hasLowest && element("p", {class: "gaps"},
       `A line has the highest 10 s of each ${duration(recording.step)}, and its shade reaches down to the lowest.`),
     late.length > 0 && element("p", {class: "gaps"}, late),
     gaps.some(Boolean) && element("p", {class: "gaps"}, element("i", {class: "band gap"}), gaps),

@@ -6,6 +6,7 @@ import {UNITS, coloured, placed, shareOf, timeAxis, valueTicks} from "./scale.js
 
 const WIDTH = 1_000;
 const HEIGHT = 300;
+const VALUE_CHARACTERS = 22;
 const DAY_MILLISECONDS = 86_400_000;
 
 /** Divides a line where it is unknown, and returns the indices of each part. */
@@ -36,6 +37,12 @@ function stroke({points, colour}, recording, top, isFilled) {
 
 const peakOf = (line) => Math.max(...line.points.map((point) => point?.high ?? -Infinity));
 
+/** Returns the value at the end of a line. A step in the middle of an answer has only its highest value. */
+function latestOf({points}) {
+  const {high, last = high} = points.at(-1) ?? {};
+  return last;
+}
+
 /** Returns a chart that `draw` fills. It keeps its `area`, so that new samples end no drag and take no focus. */
 export function plot({title, unit, metric, omits_zeros: omitsZeros}, isSmall) {
   const write = (value) => (Number.isFinite(value) ? UNITS[unit](value) : "–");
@@ -55,9 +62,10 @@ export function plot({title, unit, metric, omits_zeros: omitsZeros}, isSmall) {
     title: `Show only ${line.label}`, onclick: () => {
       only = only === line.name ? null : line.name;
       draw(shown);
-    }}, coloured(element("i", {}), line.colour), element("span", {}, line.label), element("b", {})));
+    }}, coloured(element("i", {}), line.colour), element("span", {}, line.label), element("b", {}),
+  element("small", {}, `peak ${write(peakOf(line))}`)));
 
-  /** `time` is that of a step; null shows the peak of each line. */
+  /** `time` is that of a step; null shows the latest value and the peak of each line. */
   function point(time) {
     const {recording, lines} = shown;
     const index = recording.steps.findIndex((step) => step.time === time);
@@ -66,9 +74,10 @@ export function plot({title, unit, metric, omits_zeros: omitsZeros}, isSmall) {
     const middle = time + recording.step / 2;
     placed(cursor, {since: middle, until: middle}, recording);
     const writeTime = recording.until - recording.since > DAY_MILLISECONDS ? moment : timeOfDay;
-    when.textContent = index < 0 ? "peak" : writeTime(time);
+    when.textContent = index < 0 ? "latest" : writeTime(time);
+    legend.classList.toggle("pointed", index >= 0);
     legend.querySelectorAll("b").forEach((cell, position) => {
-      const {high, low = high} = index < 0 ? {high: peakOf(lines[position])} : lines[position].points[index] ?? {};
+      const {high, low = high} = index < 0 ? {high: latestOf(lines[position])} : lines[position].points[index] ?? {};
       cell.textContent = [...new Set([write(low), write(high)])].join(" to ");
     });
   }
@@ -79,7 +88,7 @@ export function plot({title, unit, metric, omits_zeros: omitsZeros}, isSmall) {
     const {recording, lines, bands} = content;
     // A fixed width keeps the names in their places while the cursor changes the values.
     const longest = Math.max(0, ...lines.map((line) => line.label.length));
-    legend.style.setProperty("--entry", `${longest + (recording.step > 10_000 ? 22 : 12)}ch`);
+    legend.style.setProperty("--entry", `${longest + VALUE_CHARACTERS}ch`);
     if (!lines.some((line) => line.name === only)) only = null;
     const drawn = lines.filter((line) => only === null || line.name === only);
     const peak = Math.max(...drawn.map(peakOf));

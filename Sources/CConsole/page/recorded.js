@@ -31,19 +31,25 @@ function frameOf(wanted, {until: latest, members}) {
   const first = Math.max(wanted.since ?? until - wanted.length, floor(oldest + SLOT / 2, SLOT), until - LONGEST_RANGE);
   const since = Math.min(first, until);
   const step = Math.max(1, Math.ceil((until - since) / POINTS / SLOT)) * SLOT;
-  return {since: floor(since, step), until, step, isRecorded: oldest < Infinity};
+  return {since: floor(since, step), until, step, hasLowest: step > SLOT, isRecorded: oldest < Infinity};
 }
 
 const namesOf = (members) => members.map((member) => member.node_id);
 
-/** Returns the steps of an answer. Each has, for each chart, the highest and the lowest value of its lines by name. */
+/** Returns one step of a line. Only the last step of an answer has `last`, the value of its final 10 s. */
+function pointOf({highest, lowest = highest, mean = highest, latest = highest.at(-1)}, index) {
+  const last = index === highest.length - 1 ? latest : undefined;
+  return {high: highest[index], low: lowest[index], mean: mean[index], last};
+}
+
+/** Returns the steps of an answer. Each has, for each chart, the points of its lines by name. */
 const stepsOf = (answer) => answer.sampled.map((isSampled, index) => ({
   time: Date.parse(answer.since) + index * answer.step_seconds * 1_000,
   isSampled,
   silent: answer.silent,
   missing: namesOf(answer.members.filter((member) => member.missing.includes(index))),
   charts: answer.charts.map(({lines}) => new Map(lines.filter(({highest}) => highest[index] !== null)
-    .map(({name, highest, lowest = highest}) => [name, {high: highest[index], low: lowest[index]}]))),
+    .map((line) => [line.name, pointOf(line, index)]))),
 }));
 
 const timesOf = ({since, until, step}) =>

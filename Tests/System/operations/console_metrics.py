@@ -25,8 +25,8 @@ KNOWN_CHARTS = """{
     const has = (time, minutes) => time <= end - minutes * 60000 && end - minutes * 60000 < time + step;
     const numbers = Array.from({length: 27 - silent.length}, (_, index) => index + 1);
     const lacks = (number, time) => number === 27 && has(time, 10);
-    const lines = (value) => numbers.map((number) =>
-      ({name: `node-${number}`, highest: times.map((time) => (lacks(number, time) ? null : value(number, time)))}));
+    const lines = (value) => numbers.map((number) => ({name: `node-${number}`, latest: value(number, until),
+      highest: times.map((time) => (lacks(number, time) ? null : value(number, time)))}));
     if (askedHours.push((until - since) / 3600000) === failingCall) {
       return Response.json({error: "busy"}, {status: 503});
     }
@@ -59,8 +59,8 @@ def use_known_charts(checks, user):
         browser.wait_for(f"document.querySelector('.ranges [aria-current]')?.innerText === '{last}'", "the range")
         see_count(user, "[aria-busy=false] .legend li", 54)
         entries = [" ".join(entry.split()) for entry in texts(user, ".card:last-child .legend li")]
-        checks.expect(entries[:3] == ["node-1 1.0 ms", "node-2 242 ms", "node-3 1.0 ms"],
-                      f"in {last}, the peak has its height and its node: {entries[:3]}")
+        checks.expect(entries[:2] == ["node-1 1.0 ms peak 1.0 ms", "node-2 1.0 ms peak 242 ms"],
+                      f"in {last}, each node has its latest value and its peak: {entries[:2]}")
     user.see("No samples of node-27 from", "27-nodes")
     checks.expect(max(browser.evaluate("askedHours")) <= 6, "long ranges are read in parts")
     colours = browser.evaluate("[...document.querySelectorAll('.legend i')].map((one) => one.style.color)")
