@@ -75,7 +75,8 @@ function remarksOf(recording) {
   return [
     !recording.isComplete && element("p", {class: "gaps"}, "Reading earlier times …"),
     recording.hasLowest && element("p", {class: "gaps"},
-      `A line has the highest 10 s of each ${duration(recording.step)}, and its shade reaches down to the lowest.`),
+      `A line has the highest 10 s of each ${duration(recording.step)}, and its shade reaches down to the lowest.`,
+      recording.charts.some((chart) => chart.stacked) && " Stacked shares are means."),
     late.length > 0 && element("p", {class: "gaps"}, late),
     gaps.some(Boolean) && element("p", {class: "gaps"}, element("i", {class: "band gap"}), gaps),
   ];

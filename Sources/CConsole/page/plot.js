@@ -2,7 +2,7 @@
 
 import {drawing, element, show} from "./element.js";
 import {moment, timeOfDay} from "./format.js";
-import {UNITS, coloured, placed, shareOf, timeAxis, valueTicks} from "./scale.js";
+import {UNITS, coloured, placed, shareOf, timeAxis, valueScale} from "./scale.js";
 
 const WIDTH = 1_000;
 const HEIGHT = 300;
@@ -20,11 +20,11 @@ function partsOf(points) {
 }
 
 /** The line follows the highest values. The shade reaches down to the lowest, or to 0 below a lone line of samples. */
-function stroke({points, colour}, recording, top, isFilled) {
+function stroke({points, colour}, recording, {heightOf}, isFilled) {
   const place = (index, value) => {
     const {time} = recording.steps[index];
     const middle = (time + Math.min(time + recording.step, recording.until)) / 2;
-    return `${(WIDTH * shareOf(middle, recording)).toFixed(1)} ${(HEIGHT * (1 - value / top)).toFixed(1)}`;
+    return `${(WIDTH * shareOf(middle, recording)).toFixed(1)} ${(HEIGHT * (1 - heightOf(value))).toFixed(1)}`;
   };
   return coloured(drawing("g", {}, partsOf(points).map((part) => {
     const highs = part.map((index) => place(index, points[index].high));
@@ -33,6 +33,29 @@ function stroke({points, colour}, recording, top, isFilled) {
     return [drawing("path", {class: "area", d: `M${[...highs, ...lows].join("L")}Z`}),
       drawing("path", {class: part.length === 1 ? "dot" : "line", d: `M${highs[0]}L${highs.join("L")}`})];
   })), colour);
+}
+
+/** Returns lines whose shades lie on top of each other, each as high as the mean of its step. */
+function stackOf(lines) {
+  const sums = [];
+  const lifted = (point, index) => {
+    const low = sums[index] ?? 0;
+    sums[index] = low + point.mean;
+    // Shares are rounded, so their sum may be a little above the whole.
+    return {low, high: Math.min(1, sums[index])};
+  };
+  return lines.map((line) => ({...line, points: line.points.map((point, index) => point && lifted(point, index))}));
+}
+
+/** Returns the scale of some lines, and their drawing with its grid. */
+function picture(lines, recording, {unit, stacked}, intervals) {
+  const drawn = stacked ? stackOf(lines) : lines;
+  const scale = valueScale(drawn.flatMap(({points}) => points.filter(Boolean).map(({high}) => high)), unit, intervals);
+  const grid = scale.texts.map((_, index) => `M0 ${HEIGHT * index / (scale.texts.length - 1)}H${WIDTH}`).join("");
+  const isFilled = !stacked && drawn.length === 1 && drawn[0].points.every((one) => one?.high === one?.low);
+  const frame = {viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: "none", class: stacked && "stacked"};
+  return {scale, made: drawing("svg", frame, drawing("path", {class: "grid", d: grid}),
+    drawn.map((line) => stroke(line, recording, scale, isFilled)))};
 }
 
 const peakOf = (line) => Math.max(...line.points.map((point) => point?.high ?? -Infinity));
@@ -44,8 +67,9 @@ function latestOf({points}) {
 }
 
 /** Returns a chart that `draw` fills. It keeps its `area`, so that new samples end no drag and take no focus. */
-export function plot({title, unit, metric, omits_zeros: omitsZeros}, isSmall) {
+export function plot({title, unit, metric, stacked, omits_zeros: omitsZeros}, isSmall) {
   const write = (value) => (Number.isFinite(value) ? UNITS[unit](value) : "–");
+  const kind = element("span", {class: "scale", title: "The scale is logarithmic"}, "log");
   const when = element("small", {});
   const values = element("div", {class: "values", "aria-hidden": "true"});
   const layers = element("div", {});
@@ -77,8 +101,9 @@ export function plot({title, unit, metric, omits_zeros: omitsZeros}, isSmall) {
     when.textContent = index < 0 ? "latest" : writeTime(time);
     legend.classList.toggle("pointed", index >= 0);
     legend.querySelectorAll("b").forEach((cell, position) => {
-      const {high, low = high} = index < 0 ? {high: latestOf(lines[position])} : lines[position].points[index] ?? {};
-      cell.textContent = [...new Set([write(low), write(high)])].join(" to ");
+      const {low, high, mean} = lines[position].points[index] ?? {};
+      const figures = stacked ? [mean] : [low, high];
+      cell.textContent = [...new Set((index < 0 ? [latestOf(lines[position])] : figures).map(write))].join(" to ");
     });
   }
 
@@ -91,16 +116,12 @@ export function plot({title, unit, metric, omits_zeros: omitsZeros}, isSmall) {
     legend.style.setProperty("--entry", `${longest + VALUE_CHARACTERS}ch`);
     if (!lines.some((line) => line.name === only)) only = null;
     const drawn = lines.filter((line) => only === null || line.name === only);
-    const peak = Math.max(...drawn.map(peakOf));
-    const ticks = valueTicks(peak, unit, isSmall ? 3 : 5);
-    const top = ticks.at(-1).value;
-    const grid = ticks.map(({value}) => `M0 ${HEIGHT * (1 - value / top)}H${WIDTH}`).join("");
-    const isFilled = drawn.length === 1 && drawn[0].points.every((one) => one?.high === one?.low);
-    area.setAttribute("aria-label", `${title}, at most ${write(peak)}`);
-    show(values, ticks.map(({text}) => element("span", {}, text)));
-    show(layers, bands(), drawing("svg", {viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: "none"},
-      drawing("path", {class: "grid", d: grid}), drawn.map((line) => stroke(line, recording, top, isFilled))),
-    lines.length === 0 && element("p", {}, omitsZeros ? "None in this time" : "Nothing was measured"));
+    const {scale, made} = picture(drawn, recording, {unit, stacked}, isSmall ? 3 : 5);
+    area.setAttribute("aria-label", `${title}, at most ${write(Math.max(...drawn.map(peakOf)))}`);
+    kind.hidden = !scale.isLogarithmic;
+    show(values, scale.texts.map((text) => element("span", {}, text)));
+    show(layers, bands(), made,
+      lines.length === 0 && element("p", {}, omitsZeros ? "None in this time" : "Nothing was measured"));
     show(times, timeAxis(recording, Math.max(2, Math.floor(area.clientWidth / 70))));
     show(legend, lines.map(entry));
     point(pointed);
@@ -112,6 +133,6 @@ export function plot({title, unit, metric, omits_zeros: omitsZeros}, isSmall) {
   }
 
   const made = element("figure", {class: "card"},
-    element("figcaption", {}, element("b", {title: metric}, title), when), values, area, times, legend);
+    element("figcaption", {}, element("b", {title: metric}, title), kind, when), values, area, times, legend);
   return {made, area, draw, point, select};
 }

@@ -2,6 +2,7 @@
 
 import json
 from datetime import datetime
+from itertools import pairwise
 from urllib.parse import parse_qs
 
 from operations.console_history import see_count
@@ -36,7 +37,9 @@ KNOWN_CHARTS = """{
         missing: times.flatMap((time, index) => (lacks(number, time) ? [index] : []))})),
       charts: [{title: "Requests", unit: "per_second", lines: lines((number) => number)},
         {title: "Sync", unit: "seconds",
-          lines: lines((number, at) => (number === 2 && has(at, 30) ? 0.242 : 0.001))}]});
+          lines: lines((number, at) => (number === 2 && has(at, 30) ? 0.242 : 0.001))}]
+        .concat(query.get("view") === "phases"
+          ? [{title: "Shares", unit: "share", stacked: true, lines: lines(() => 1 / 27)}] : [])});
   };
 }"""
 
@@ -66,10 +69,28 @@ def use_known_charts(checks, user):
     colours = browser.evaluate("[...document.querySelectorAll('.legend i')].map((one) => one.style.color)")
     checks.expect(len(set(colours)) == 27, "each node has one colour of its own")
     see_count(user, ".card:first-child .line", 28)
+    see_spike(checks, user)
     use_keyboard(checks, user)
     use_mouse(checks, user)
     meet_failures(checks, user)
+    see_stack(checks, user)
     checks.expect(not browser.complaints, f"the browser reports no error: {browser.complaints}")
+
+
+def see_spike(checks, user):
+    ticks = texts(user, ".card:last-child .values span")
+    checks.expect(ticks == ["1 ms", "10 ms", "100 ms", "1 s"], f"a spike makes the scale logarithmic: {ticks}")
+    ticks = texts(user, ".card:first-child .values span")
+    checks.expect(ticks[:3] == ["0", "10 / s", "20 / s"], f"a chart without a spike stays linear: {ticks}")
+
+
+def see_stack(checks, user):
+    user.browser.evaluate("silent = []")
+    user.open("metrics/phases?last=10m")
+    see_count(user, "[aria-busy=false] .stacked g", 27)
+    tops = user.browser.evaluate("[...document.querySelectorAll('.stacked g')].map((one) => one.getBBox().y)")
+    is_stacked = all(lower > upper for lower, upper in pairwise(tops)) and tops[-1] == 0
+    checks.expect(is_stacked, f"each share lies on the one before it, and together they fill the chart: {tops}")
 
 
 def use_keyboard(checks, user):
