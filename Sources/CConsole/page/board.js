@@ -5,7 +5,7 @@ import {day, duration, moment, period, plural} from "./format.js";
 import {OPERATIONS} from "./operations.js";
 import {plot} from "./plot.js";
 import {colourAt, inOrder, placed} from "./scale.js";
-import {addressOf, periodOf} from "./timeline.js";
+import {addressOf, inLane, laneCount, lanesOf, periodOf} from "./timeline.js";
 
 const NAMED_GAPS = 3;
 const DRAG_PIXELS = 6;
@@ -42,15 +42,18 @@ function linesOf({steps, charts, nodes}, {view, only}, others) {
   })));
 }
 
-function bandsOf(recording, incidents) {
+function lanesIn(recording, incidents) {
+  const isInRange = ({since, until}) => until > recording.since && since < recording.until;
+  return lanesOf(incidents.filter((entry) => isInRange(periodOf(entry))));
+}
+
+function bandsOf(recording, lanes) {
   const band = (kind, times, ...children) =>
     placed(element("span", {class: `band ${kind}`}, children), times, recording);
   // Lists of the incidents have the same links for the keyboard.
   const link = (entry) => element("a", {href: addressOf(entry), title: entry.summary, tabindex: "-1"});
-  const isInRange = ({since, until}) => until > recording.since && since < recording.until;
   return [
-    incidents.filter((entry) => isInRange(periodOf(entry)))
-      .map((entry) => band(entry.severity, periodOf(entry), link(entry))),
+    [...lanes].map(([entry, lane]) => band(entry.severity, periodOf(entry), inLane(link(entry), lane))),
     periodsOf(recording, (step) => !step.isSampled).map((times) => band("gap", times)),
     periodsOf(recording, (step) => step.isSampled && step.missing.length + step.silent.length > 0)
       .map((times) => band("gap partial", times)),
@@ -180,7 +183,9 @@ export function board(place, view, onZoom, {isSmall = false, only} = {}) {
       plots.forEach(listen);
       show(cards, plots.map(({made}) => made));
     }
-    const bands = () => bandsOf(recording, incidents);
+    const lanes = lanesIn(recording, incidents);
+    cards.style.setProperty("--lanes", laneCount(lanes));
+    const bands = () => bandsOf(recording, lanes);
     for (const [index, lines] of linesOf(recording, {view, only}, otherNames).entries()) {
       plots[index].draw({recording, lines, bands});
     }

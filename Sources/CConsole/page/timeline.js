@@ -5,9 +5,31 @@ import {day, duration, timeOfDay} from "./format.js";
 import {placed, timeAxis} from "./scale.js";
 
 const SEVERITIES = {warning: "Degraded", critical: "Critical"};
+const LANES = 4;
 
 /** Returns the times of an entry or of a whole answer, in milliseconds. */
 export const periodOf = ({at, since = at, until = at}) => ({since: Date.parse(since), until: Date.parse(until)});
+
+/** Returns a lane for each entry, so that overlapping ones lie in different lanes as long as there are enough. */
+export function lanesOf(entries) {
+  const ends = new Array(LANES).fill(-Infinity);
+  const lanes = new Map();
+  for (const entry of [...entries].sort((one, other) => periodOf(one).since - periodOf(other).since)) {
+    const {since, until} = periodOf(entry);
+    const free = ends.findIndex((end) => end < since);
+    const lane = free < 0 ? ends.indexOf(Math.min(...ends)) : free;
+    ends[lane] = Math.max(ends[lane], until);
+    lanes.set(entry, lane);
+  }
+  return lanes;
+}
+
+export const laneCount = (lanes) => Math.max(0, ...lanes.values()) + 1;
+
+export function inLane(made, lane) {
+  made.style.setProperty("--lane", lane);
+  return made;
+}
 
 const kindOf = (entry) => (entry.type === "incident" ? `incident ${entry.severity}` : entry.type);
 
@@ -51,9 +73,10 @@ export function strip(history) {
   const earlier = history.entries.filter((entry) => entry.before_cluster);
   if (earlier.length > 0) range.since = Math.max(...earlier.map((entry) => periodOf(entry).until));
   const entries = history.entries.filter((entry) => !entry.before_cluster);
-  const mark = (entry) => element("a", {class: `band ${kindOf(entry)}`, title: entry.summary, tabindex: "-1",
-    href: entry.type === "incident" && addressOf(entry)});
-  return element("div", {class: "overview", "aria-hidden": "true"},
-    element("div", {class: "strip"}, entries.map((entry) => placed(mark(entry), periodOf(entry), range))),
-    timeAxis(range, 5));
+  const lanes = lanesOf(entries.filter((entry) => entry.type === "incident"));
+  const mark = (entry) => inLane(element("a", {class: `band ${kindOf(entry)}`, title: entry.summary, tabindex: "-1",
+    href: entry.type === "incident" && addressOf(entry)}), lanes.get(entry) ?? 0);
+  const marks = element("div", {class: "strip"}, entries.map((entry) => placed(mark(entry), periodOf(entry), range)));
+  marks.style.setProperty("--lanes", laneCount(lanes));
+  return element("div", {class: "overview", "aria-hidden": "true"}, marks, timeAxis(range, 5));
 }

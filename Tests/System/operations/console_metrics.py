@@ -9,7 +9,8 @@ from operations.console_history import see_count
 from operations.console_tables import text_of
 
 # Takes the place of cluster/charts. Node N has N requests a second, and syncs of 1 ms. Half an hour before the end, one
-# sample of node-2 has syncs of 242 ms. Ten minutes before the end, node-27 lacks a sample.
+# sample of node-2 has syncs of 242 ms. Ten minutes before the end, node-27 lacks a sample. The first two of three
+# incidents overlap.
 KNOWN_CHARTS = """{
   const end = Date.parse("2026-01-15T00:00:00Z");
   const real = window.fetch;
@@ -17,6 +18,11 @@ KNOWN_CHARTS = """{
   window.silent = [];
   window.failingCall = 0;
   window.fetch = async (target, options) => {
+    const incident = (from, to) => ({type: "incident", severity: "warning", code: "disk_slow", summary: "A slow disk",
+      at: new Date(end - from * 60000), until: new Date(end - to * 60000)});
+    if (target.includes("cluster/history")) {
+      return Response.json({entries: [incident(50, 35), incident(45, 25), incident(20, 15)], silent: []});
+    }
     if (!target.includes("cluster/charts")) return real(target, options);
     const query = new URLSearchParams(target.split("?")[1]);
     const step = 1000 * (query.get("step") ?? 10);
@@ -70,6 +76,7 @@ def use_known_charts(checks, user):
     checks.expect(len(set(colours)) == 27, "each node has one colour of its own")
     see_count(user, ".card:first-child .line", 28)
     see_spike(checks, user)
+    see_incidents(checks, user)
     use_keyboard(checks, user)
     use_mouse(checks, user)
     meet_failures(checks, user)
@@ -82,6 +89,13 @@ def see_spike(checks, user):
     checks.expect(ticks == ["1 ms", "10 ms", "100 ms", "1 s"], f"a spike makes the scale logarithmic: {ticks}")
     ticks = texts(user, ".card:first-child .values span")
     checks.expect(ticks[:3] == ["0", "10 / s", "20 / s"], f"a chart without a spike stays linear: {ticks}")
+
+
+def see_incidents(checks, user):
+    see_count(user, ".card:first-child .band a", 3)
+    first, second, third = user.browser.evaluate(
+        "[...document.querySelectorAll('.card:first-child .band a')].map((bar) => bar.getBoundingClientRect().top)")
+    checks.expect(second < first == third, "only the bar of an incident that overlaps another lies in a second row")
 
 
 def see_stack(checks, user):
