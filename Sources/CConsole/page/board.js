@@ -1,5 +1,6 @@
 // The charts of one view, which share their range, their cursor and the colours of their lines.
 
+import {phaseName} from "./causes.js";
 import {element, show, silentNotice} from "./element.js";
 import {day, duration, moment, period, plural} from "./format.js";
 import {OPERATIONS} from "./operations.js";
@@ -14,7 +15,13 @@ const ZERO = {high: 0, low: 0, mean: 0, last: 0};
 const COLOURS = new Map([["", "var(--accent)"], ["2xx", "var(--good)"], ["success", "var(--good)"],
   ["4xx", "var(--amber)"], ["slow", "var(--amber)"], ["5xx", "var(--bad)"], ["failed", "var(--bad)"],
   ["failure", "var(--bad)"], ["(others)", "var(--soft)"]]);
-const LABELS = new Map([["", "All nodes"], ...Object.entries(OPERATIONS)]);
+const OPERATION_LABELS = new Map(Object.entries(OPERATIONS));
+
+function labelOf(name, view) {
+  if (name === "") return "All nodes";
+  if (view === "phases") return name === "network" ? "Network and sockets" : phaseName(name);
+  return view === "operations" && OPERATION_LABELS.get(name) || name;
+}
 
 /** Returns the periods of adjacent steps that pass `test`. */
 function periodsOf({steps, step}, test) {
@@ -35,7 +42,7 @@ function linesOf({steps, charts, nodes}, {view, only}, others) {
   others.push(...new Set(names.flat().filter(isNew)));
   return charts.map((chart, index) => names[index].map((name) => ({
     name,
-    label: (name === "" || view === "operations") && LABELS.get(name) || name,
+    label: labelOf(name, view),
     colour: COLOURS.get(name) ?? colourAt(Math.max(members.indexOf(name), others.indexOf(name))),
     points: steps.map((step) =>
       step.charts[index].get(name) ?? (chart.omits_zeros && step.isSampled ? ZERO : undefined)),

@@ -16,6 +16,8 @@ const REMARKS = {
   tables: "Each node names its five busiest tables. A table without a name counts among the others, and has a gap. "
     + "Latencies below 1 ms are not resolved here.",
   statuses: "Latencies below 1 ms are not resolved here. A throttled DynamoDB request has the status 400.",
+  phases: "The network includes the time in which a message lies in a socket, until a busy node or one that waits "
+    + "for a processor reads it. On a fast link, that is most of it.",
   triggers: "The lag is the age of the oldest record that waits. Failures are those of invocations and starts.",
 };
 

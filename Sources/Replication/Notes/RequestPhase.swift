@@ -16,7 +16,8 @@ package enum RequestPhase: String, CaseIterable, Sendable {
     case stream
     /// A call waits to be sent to a member.
     case sendQueue = "send_queue"
-    /// The part of a round trip that the replica does not account for.
+    /// The part of a round trip that the replica does not account for. It includes the time in which the message or
+    /// its answer lies in a socket, unless the event loop that reads it is stalled.
     case network
     /// The whole round trip to a member that reports no times, as during an upgrade.
     case replica

@@ -222,7 +222,8 @@ def phases(board: Board) -> None:
         series(
             "Time of all requests by phase",
             "Seconds per second, which is the mean number of requests in each phase. Only the waits that held a "
-            "request up count: not that for a third replica which it did not need.",
+            "request up count: not that for a third replica which it did not need. The phase network includes the time "
+            "until a busy node reads a message from its socket.",
             "short",
             per("phase", rate(family)),
             stack=True,
