@@ -117,6 +117,9 @@ static const unsigned char causes_js[] = {
 static const unsigned char settings_js[] = {
 #embed "page/settings.js"
 };
+static const unsigned char pattern_charts_js[] = {
+#embed "page/pattern-charts.js"
+};
 static const unsigned char patterns_js[] = {
 #embed "page/patterns.js"
 };
@@ -186,6 +189,7 @@ static const hedgehog_console_file files[] = {
     FILE("incident.js", incident_js),
     FILE("causes.js", causes_js),
     FILE("settings.js", settings_js),
+    FILE("pattern-charts.js", pattern_charts_js),
     FILE("patterns.js", patterns_js),
     FILE("recorded.js", recorded_js),
     FILE("scale.js", scale_js),

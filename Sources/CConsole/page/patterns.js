@@ -2,6 +2,7 @@
 
 import {element, problem, show, silentNotice, table, withCommands} from "./element.js";
 import {clock, count, duration, percent} from "./format.js";
+import {followPatternCharts} from "./pattern-charts.js";
 import {read, repeat} from "./server.js";
 import {DYNAMO_TABS, tableHeading} from "./trail.js";
 
@@ -15,7 +16,19 @@ export function showTablePatterns(place, {entry, until}) {
   const section = element("section", {"aria-label": "Patterns"});
   show(place, tableHeading(entry.name, "Patterns", entry.key_schema && DYNAMO_TABS),
     element("p", {class: "lead"}, "The requests of the last minute, without their keys and values."), section);
-  until(followPatterns(section, {table: entry.name}));
+  until(followChartedPatterns(section, {table: entry.name}));
+}
+
+/** Like `followPatterns`, with the charts of the last hour below the list. */
+export function followChartedPatterns(section, selection = {}) {
+  const list = element("div", {});
+  const charts = element("div", {});
+  show(section, list, element("h2", {}, "Last hour"), charts, element("p", {class: "gaps"},
+    "Each value is the mean of a minute. A node records its eight leading patterns, so a minor one may lack minutes."));
+  const stops = [followPatterns(list, selection), followPatternCharts(charts, selection)];
+  return () => {
+    for (const stop of stops) stop();
+  };
 }
 
 /** Keeps a section up to date. `selection` has parameters of cluster/patterns. Returns a function that ends this. */

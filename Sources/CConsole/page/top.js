@@ -4,7 +4,7 @@ import {element, problem, show, silentNotice, table} from "./element.js";
 import {bytes, count, plural} from "./format.js";
 import {shortened} from "./json.js";
 import {PREVIEW_CHARACTERS} from "./listing.js";
-import {followPatterns} from "./patterns.js";
+import {followChartedPatterns} from "./patterns.js";
 import {read, repeat} from "./server.js";
 
 const MEASURES = {requests: "By requests", bytes: "By bytes", throttled: "By throttling", refused: "By refusals",
@@ -16,7 +16,7 @@ export async function showTop(place, {names: [measure = "requests"], until}) {
   const tabs = Object.entries(MEASURES).map(([name, label]) =>
     element("a", {href: `#/top/${name}`, "aria-current": name === measure && "page"}, label));
   show(place, element("h1", {}, "Top"), element("nav", {class: "tabs", "aria-label": "Measure"}, tabs), lists);
-  if (measure === "patterns") return until(followPatterns(lists));
+  if (measure === "patterns") return until(followChartedPatterns(lists));
   until(repeat(2, async () => show(lists,
     await read(`api/v1/cluster/top?by=${measure}&limit=5`, {isPolling: true}).then(content, problem))));
 }

@@ -167,6 +167,7 @@ def use_limited_token(test, user):
     user.see("a token for some tables cannot read them", "metrics-limited")
     user.open("tables/shop-carts/patterns")
     user.see("put_item shop-carts")
+    browser.wait_for("document.querySelector('.legend')?.innerText.includes('put_item shop-carts')", "its chart")
     user.open("archive")
     user.see("Created", "limited")
     views = text_of(user, "header nav").split()
