@@ -11,6 +11,8 @@ import {addressOf, inLane, laneCount, lanesOf, periodOf} from "./timeline.js";
 const NAMED_GAPS = 3;
 const DRAG_PIXELS = 6;
 const SHORTEST_MILLISECONDS = 60_000;
+// These have many lines, of which a few matter. A line keeps the rank that it had when it was first drawn.
+const RANKED_VIEWS = ["operations", "patterns"];
 const ZERO = {high: 0, low: 0, mean: 0, last: 0};
 const COLOURS = new Map([["", "var(--accent)"], ["2xx", "var(--good)"], ["success", "var(--good)"],
   ["4xx", "var(--amber)"], ["slow", "var(--amber)"], ["5xx", "var(--bad)"], ["failed", "var(--bad)"],
@@ -33,13 +35,22 @@ function periodsOf({steps, step}, test) {
   return periods;
 }
 
+/** Sorts names by the sums of their lines in the first chart. */
+function busiestFirst(names, steps) {
+  const sumOf = (name) => steps.reduce((sum, step) => sum + (step.charts[0].get(name)?.high ?? 0), 0);
+  return [...names].sort((one, other) => sumOf(other) - sumOf(one));
+}
+
 /** Returns the lines of each chart. A node has one colour in all views. `others` keeps that of any other name. */
 function linesOf({steps, charts, nodes}, {view, only}, others) {
   const names = charts.map((_, index) => inOrder(steps.flatMap((step) => [...step.charts[index].keys()]))
     .filter((name) => only === undefined || name === only));
   const members = inOrder(nodes);
   const isNew = (name) => !COLOURS.has(name) && !members.includes(name) && !others.includes(name);
-  others.push(...new Set(names.flat().filter(isNew)));
+  const added = new Set(names.flat().filter(isNew));
+  const isRanked = RANKED_VIEWS.includes(view);
+  others.push(...isRanked ? busiestFirst(added, steps) : added);
+  for (const list of isRanked ? names : []) list.sort((one, other) => others.indexOf(one) - others.indexOf(other));
   return charts.map((chart, index) => names[index].map((name) => ({
     name,
     label: labelOf(name, view),

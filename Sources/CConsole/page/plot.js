@@ -6,7 +6,9 @@ import {UNITS, coloured, placed, shareOf, timeAxis, valueScale} from "./scale.js
 
 const WIDTH = 1_000;
 const HEIGHT = 300;
-const VALUE_CHARACTERS = 22;
+const VALUE_CHARACTERS = 15;
+// An average letter is narrower than a digit, which is the unit ch.
+const LETTER_WIDTH = 0.8;
 const DAY_MILLISECONDS = 86_400_000;
 
 /** Divides a line where it is unknown, and returns the indices of each part. */
@@ -87,7 +89,7 @@ export function plot({title, unit, metric, stacked, omits_zeros: omitsZeros}, is
       only = only === line.name ? null : line.name;
       draw(shown);
     }}, coloured(element("i", {}), line.colour), element("span", {}, line.label), element("b", {}),
-  element("small", {}, `peak ${write(peakOf(line))}`)));
+  element("small", {title: "Peak"}, write(peakOf(line)))));
 
   /** `time` is that of a step; null shows the latest value and the peak of each line. */
   function point(time) {
@@ -98,7 +100,7 @@ export function plot({title, unit, metric, stacked, omits_zeros: omitsZeros}, is
     const middle = time + recording.step / 2;
     placed(cursor, {since: middle, until: middle}, recording);
     const writeTime = recording.until - recording.since > DAY_MILLISECONDS ? moment : timeOfDay;
-    when.textContent = index < 0 ? "latest" : writeTime(time);
+    show(when, index < 0 ? [element("b", {}, "latest"), " · peak"] : writeTime(time));
     legend.classList.toggle("pointed", index >= 0);
     legend.querySelectorAll("b").forEach((cell, position) => {
       const {low, high, mean} = lines[position].points[index] ?? {};
@@ -113,7 +115,7 @@ export function plot({title, unit, metric, stacked, omits_zeros: omitsZeros}, is
     const {recording, lines, bands} = content;
     // A fixed width keeps the names in their places while the cursor changes the values.
     const longest = Math.max(0, ...lines.map((line) => line.label.length));
-    legend.style.setProperty("--entry", `${longest + VALUE_CHARACTERS}ch`);
+    legend.style.setProperty("--entry", `${Math.max(8, LETTER_WIDTH * longest) + VALUE_CHARACTERS}ch`);
     if (!lines.some((line) => line.name === only)) only = null;
     const drawn = lines.filter((line) => only === null || line.name === only);
     const {scale, made} = picture(drawn, recording, {unit, stacked}, isSmall ? 3 : 5);

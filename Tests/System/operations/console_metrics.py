@@ -68,7 +68,7 @@ def use_known_charts(checks, user):
         browser.wait_for(f"document.querySelector('.ranges [aria-current]')?.innerText === '{last}'", "the range")
         see_count(user, "[aria-busy=false] .legend li", 54)
         entries = [" ".join(entry.split()) for entry in texts(user, ".card:last-child .legend li")]
-        checks.expect(entries[:2] == ["node-1 1.0 ms peak 1.0 ms", "node-2 1.0 ms peak 242 ms"],
+        checks.expect(entries[:2] == ["node-1 1.0 ms 1.0 ms", "node-2 1.0 ms 242 ms"],
                       f"in {last}, each node has its latest value and its peak: {entries[:2]}")
     user.see("No samples of node-27 from", "27-nodes")
     checks.expect(max(browser.evaluate("askedHours")) <= 6, "long ranges are read in parts")
