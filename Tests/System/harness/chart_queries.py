@@ -1,4 +1,7 @@
-"""The query in Prometheus for each chart of the console, by view and title. It does not read the product's table."""
+"""The query in Prometheus for each chart of the console, by view and title. It does not read the product's table.
+
+The campaign that uses them has neither requests of the DynamoDB API nor a trigger. test_charts.py checks those.
+"""
 
 CLIENTS = 'operation!~"health|metrics|cluster|debug|preflight|unknown|invalid"'
 TIMED = f'{CLIENTS},operation!~"import|export|changes"'
@@ -16,10 +19,6 @@ def rate(metric, by="", where=""):
 
 def gauge(metric, by="node"):
     return f"sum by ({by}) ({metric})"
-
-
-def shared(series):
-    return f"quantile by (trigger) (0.5, {series})"
 
 
 def percentile(percent, metric, by="", where=""):
@@ -88,10 +87,5 @@ QUERIES = {
         "Time in stalls": rate("hedgehog_event_loop_stalled_seconds_total", "node"),
         "Open connections": gauge("hedgehog_http_connections"),
         "Open file descriptors": gauge("process_open_fds"),
-    },
-    "triggers": {
-        "Lag": shared("hedgehog_trigger_lag_seconds"),
-        "Failures": shared("rate(hedgehog_trigger_failures_total[10s])"),
-        "Handled records": shared("rate(hedgehog_trigger_records_total[10s])"),
     },
 }

@@ -1,4 +1,4 @@
-"""The console's charts and Grafana's panels show an application that uses both APIs and reads a stream."""
+"""The console's charts and Grafana's panels show an application that uses both APIs, a stream and a trigger."""
 
 import json
 
