@@ -6,7 +6,8 @@ import {UNITS, coloured, placed, shareOf, timeAxis, valueScale} from "./scale.js
 
 const WIDTH = 1_000;
 const HEIGHT = 300;
-const VALUE_CHARACTERS = 15;
+const SHORTEST_TEXT = 9;
+const GAPS_CHARACTERS = 3;
 // An average letter is narrower than a digit, which is the unit ch.
 const LETTER_WIDTH = 0.8;
 const DAY_MILLISECONDS = 86_400_000;
@@ -59,6 +60,8 @@ function picture(lines, recording, {unit, stacked}, intervals) {
   return {scale, made: drawing("svg", frame, drawing("path", {class: "grid", d: grid}),
     drawn.map((line) => stroke(line, recording, scale, isFilled)))};
 }
+
+const widthOf = (texts) => LETTER_WIDTH * Math.max(SHORTEST_TEXT, ...texts.map((text) => text.length));
 
 const peakOf = (line) => Math.max(...line.points.map((point) => point?.high ?? -Infinity));
 
@@ -114,8 +117,10 @@ export function plot({title, unit, metric, stacked, omits_zeros: omitsZeros}, is
     shown = content;
     const {recording, lines, bands} = content;
     // A fixed width keeps the names in their places while the cursor changes the values.
-    const longest = Math.max(0, ...lines.map((line) => line.label.length));
-    legend.style.setProperty("--entry", `${Math.max(8, LETTER_WIDTH * longest) + VALUE_CHARACTERS}ch`);
+    const name = widthOf(lines.map((line) => line.label));
+    const figure = widthOf(lines.map((line) => write(peakOf(line))));
+    legend.style.setProperty("--entry", `${name + 2 * figure + GAPS_CHARACTERS}ch`);
+    legend.style.setProperty("--figure", `${figure}ch`);
     if (!lines.some((line) => line.name === only)) only = null;
     const drawn = lines.filter((line) => only === null || line.name === only);
     const {scale, made} = picture(drawn, recording, {unit, stacked}, isSmall ? 3 : 5);
