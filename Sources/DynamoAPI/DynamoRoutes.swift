@@ -134,12 +134,12 @@ package final class DynamoRoutes {
         return SignedHead(head: head, tokens: tokens, nowMilliseconds: now)
     }
 
-    /// The console cannot sign, so it shows its token. That opens only operations on items and their streams.
-    /// [Otherwise: it could turn the protection of a table off.]
+    /// The console cannot sign, so it shows its token. That opens only operations on items and their streams, and the
+    /// creation of a table. [Otherwise: it could turn the protection of a table off.]
     private func bearer(of head: RequestHead) -> AccessToken? {
         guard let client = access.bearer(of: head), let operation = DynamoHead(head)?.operation else { return nil }
-        let isOnItems = [.query, .putItem, .updateItem, .deleteItem, .executeStatement].contains(operation)
-        return isOnItems || operation.isOfStreams ? client : nil
+        let isOnItems = [.query, .scan, .putItem, .updateItem, .deleteItem, .executeStatement].contains(operation)
+        return isOnItems || operation.isOfStreams || operation == .createTable ? client : nil
     }
 
     private func note(_ signer: Signer, in call: DynamoCall) {

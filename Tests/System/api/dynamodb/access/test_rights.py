@@ -11,7 +11,7 @@ from api.dynamodb.logs import logged_request
 from harness.checks import wait_until
 from harness.dynamo import DUMMY, Caller, Credentials, definition, encoded, result_of, signed
 from harness.dynamo_values import FALSE_CONDITION, arn, item, puts, where
-from harness.local_database import BEARER
+from harness.local_database import BEARER, token_line
 from harness.reloading import reload
 
 DENIED, UNKNOWN = "AccessDeniedException", "UnrecognizedClientException"
@@ -21,6 +21,7 @@ ROLES = ["metrics", "read", "write", "admin"]
 GRANTS = [("metrics", ""), *itertools.product(ROLES[1:], ("", "shop-"))]
 TABLES = ["other-shop-a", "shop-a"]
 KEY = item(p="a")
+OF_CONSOLE = {"CreateTable", "PutItem", "UpdateItem", "DeleteItem", "Query", "Scan"}
 
 
 def life_of(table, name):
@@ -73,6 +74,23 @@ def test_matrix_gives_each_role_and_prefix_its_rights(guarded, role, prefix):
             if answer.status != 200:
                 guarded.caller().call(operation, **body)
         assert wrong == {}, spell(table)
+
+
+@pytest.mark.parametrize("role, prefix", GRANTS)
+def test_bearer_token_opens_the_operations_of_the_console_by_role_and_prefix(guarded, role, prefix):
+    token = f"token-of-{prefix}{role}"
+    line = token_line(f"{prefix}{role}-page", role, token, prefix)
+    guarded.tokens.write_text(f"{guarded.tokens.read_text()}{line}\n")
+    node = guarded.first
+    assert "settings reloaded" in reload(node)
+    for table in "shop-new", "shop":
+        for needed, operation, body in life_of(table, table):
+            is_allowed = ROLES.index(role) >= ROLES.index(needed) and table.startswith(prefix)
+            wanted = ("ok" if is_allowed else DENIED) if operation in OF_CONSOLE else INCOMPLETE
+            answer = Caller(node).attempt(operation, body, {"authorization": f"Bearer {token}"})
+            assert result_of(answer) == wanted, (table, operation)
+            if answer.status != 200:
+                guarded.caller(node).call(operation, **body)
 
 
 def test_absence_of_a_policy_needs_the_right_to_read_its_table(guarded):
