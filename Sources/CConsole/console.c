@@ -72,8 +72,56 @@ static const unsigned char expiry_js[] = {
 static const unsigned char attributes_js[] = {
 #embed "page/attributes.js"
 };
-static const unsigned char dynamodb_js[] = {
-#embed "page/dynamodb.js"
+static const unsigned char dynamodb_indexes_js[] = {
+#embed "page/dynamodb-indexes.js"
+};
+static const unsigned char download_js[] = {
+#embed "page/download.js"
+};
+static const unsigned char dynamodb_editor_js[] = {
+#embed "page/dynamodb-editor.js"
+};
+static const unsigned char dynamodb_form_js[] = {
+#embed "page/dynamodb-form.js"
+};
+static const unsigned char dynamodb_item_js[] = {
+#embed "page/dynamodb-item.js"
+};
+static const unsigned char new_table_js[] = {
+#embed "page/new-table.js"
+};
+static const unsigned char plain_js[] = {
+#embed "page/plain.js"
+};
+static const unsigned char query_form_js[] = {
+#embed "page/query-form.js"
+};
+static const unsigned char samples_js[] = {
+#embed "page/samples.js"
+};
+static const unsigned char schema_js[] = {
+#embed "page/schema.js"
+};
+static const unsigned char sheet_js[] = {
+#embed "page/sheet.js"
+};
+static const unsigned char shell_js[] = {
+#embed "page/shell.js"
+};
+static const unsigned char stream_js[] = {
+#embed "page/stream.js"
+};
+static const unsigned char tables_css[] = {
+#embed "page/tables.css"
+};
+static const unsigned char trigger_state_js[] = {
+#embed "page/trigger-state.js"
+};
+static const unsigned char triggers_js[] = {
+#embed "page/triggers.js"
+};
+static const unsigned char value_js[] = {
+#embed "page/value.js"
 };
 static const unsigned char top_js[] = {
 #embed "page/top.js"
@@ -174,7 +222,23 @@ static const hedgehog_console_file files[] = {
     FILE("options.js", options_js),
     FILE("expiry.js", expiry_js),
     FILE("attributes.js", attributes_js),
-    FILE("dynamodb.js", dynamodb_js),
+    FILE("dynamodb-indexes.js", dynamodb_indexes_js),
+    FILE("download.js", download_js),
+    FILE("dynamodb-editor.js", dynamodb_editor_js),
+    FILE("dynamodb-form.js", dynamodb_form_js),
+    FILE("dynamodb-item.js", dynamodb_item_js),
+    FILE("new-table.js", new_table_js),
+    FILE("plain.js", plain_js),
+    FILE("query-form.js", query_form_js),
+    FILE("samples.js", samples_js),
+    FILE("schema.js", schema_js),
+    FILE("sheet.js", sheet_js),
+    FILE("shell.js", shell_js),
+    FILE("stream.js", stream_js),
+    FILE("tables.css", tables_css),
+    FILE("trigger-state.js", trigger_state_js),
+    FILE("triggers.js", triggers_js),
+    FILE("value.js", value_js),
     FILE("requests.js", requests_js),
     FILE("feed.js", feed_js),
     FILE("top.js", top_js),

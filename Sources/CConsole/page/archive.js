@@ -2,17 +2,11 @@
 
 import {choice, element, field, show, withCommands} from "./element.js";
 import {duration, moment} from "./format.js";
-import {DIRECTIONS} from "./json.js";
 import {placed, timeAxis} from "./scale.js";
-import {hasToken, read} from "./server.js";
+import {read} from "./server.js";
+import {accessOptions, commandLine} from "./shell.js";
 
 const MINUTE = 60_000;
-
-const octal = (character) => [...new TextEncoder().encode(character)].map((byte) => `\\${byte.toString(8)}`).join("");
-
-/** The page shows some characters as escapes, so the shell has to make these. */
-const quoted = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word
-  : `'${word.replaceAll("'", "'\\''").replace(DIRECTIONS, (character) => `'"$(printf '${octal(character)}')"'`)}'`);
 
 const fact = (title, value, remark) => element("div", {class: "card"}, element("small", {}, title),
   element("b", {}, value), element("small", {}, remark));
@@ -70,10 +64,9 @@ function command({location: source}, range, {minute, table, mode}) {
   if (mode === "copy" && !table) return refusal("Name the table to copy.");
   const words = ["hedgehogctl", "restore", source, `--at=${new Date(Math.min(time, range.until)).toISOString()}`,
     table && `--table=${table}`, mode === "copy" ? `--as=${table}-restored` : "--missing", `--url=${location.origin}`];
-  const access = [hasToken() && "--token-file", location.protocol === "https:" && "--ca-file"].filter(Boolean);
-  const unbroken = words.filter(Boolean).map((word, index) => [index > 0 && " ", element("span", {}, quoted(word))]);
+  const access = accessOptions();
   const isRepeated = moment(time) === moment(time + 60 * MINUTE);
-  return [element("pre", {class: "item command"}, unbroken),
+  return [commandLine(words.filter(Boolean)),
     isRepeated && refusal("Your clocks showed this minute twice. The command names the first; --at is in UTC."),
     element("p", {class: "gaps"}, "It takes the last point before that time, and changes no item that exists. "
       + "Run it on a machine that can read the archive",

@@ -13,6 +13,19 @@ const WRITERS = {
   M: (attributes) => attributesText(Object.entries(attributes)),
 };
 
+export const typeOf = (value) => Object.keys(value)[0];
+
+/** Returns an attribute of an item or of a map. Its name may be one that all objects inherit, such as "constructor". */
+export const attributeOf = (item, name) => (item && Object.hasOwn(item, name) ? item[name] : undefined);
+
+/** Returns the names or positions within a map, a list or a set, each with its typed value. Null for a scalar. */
+export function membersOf(value) {
+  const [[type, content]] = Object.entries(value);
+  if (type === "M") return Object.entries(content);
+  if (!Array.isArray(content)) return null;
+  return content.map((member, place) => [String(place), type === "L" ? member : {[type[0]]: member}]);
+}
+
 /** Returns a value such as {"NS":["1","2"]} as set(1, 2). */
 export function valueText(value) {
   const [[type, content]] = Object.entries(value);
@@ -22,5 +35,5 @@ export function valueText(value) {
 /** Returns the value of a key attribute. Its type is that of the schema, so a string needs no quotes. */
 export const keyText = (value) => "S" in value ? withoutDirections(value.S) : valueText(value);
 
-export const attributesText = (entries) =>
+const attributesText = (entries) =>
   `{${entries.map(([name, value]) => `${string(name)}: ${valueText(value)}`).join(", ")}}`;

@@ -1,16 +1,16 @@
 // The text field in which an item is created or edited, and what happens when somebody else has changed the item.
 
 import {change, readItem} from "./change.js";
-import {element, show} from "./element.js";
+import {element, show, submitByKeys} from "./element.js";
 import {expiryChoice, expiryText} from "./expiry.js";
-import {indented, itemText} from "./json.js";
+import {compact, indented, itemText, problemOf} from "./json.js";
 
 /**
  * Makes an editor. `item` returns the table, the key and the ETag of the version that the user has seen. `done` is
  * called with the trace id after the item was saved, `cancel` when the user gives up. `expiresAt` is the expiry that
- * the item has, as for `expiryChoice`.
+ * the item has, as for `expiryChoice`. With `isCompact`, the item is saved without the white space of the editor.
  */
-export function editor({text, expiresAt, action, item, done, cancel}) {
+export function editor({text, isCompact, expiresAt, action, item, done, cancel}) {
   const field = element("textarea", {spellcheck: "false", "aria-label": "Item as JSON", rows: 16});
   field.value = text;
   const expiry = expiryChoice(expiresAt);
@@ -22,8 +22,9 @@ export function editor({text, expiresAt, action, item, done, cancel}) {
     if (problem) return say("bad", problem);
     if (!field.form.reportValidity()) return;
     const target = {...item(), etag};
+    const body = isCompact ? compact(field.value) : field.value;
     try {
-      const result = await change({...target, expiry: expiry.parameters()}, field.value, isForced);
+      const result = await change({...target, expiry: expiry.parameters()}, body, isForced);
       if (result.outcome === "done") return done(result.trace);
       if (result.outcome === "conflict") return await showConflict(target);
       say("", element("p", {}, "Nothing is saved yet. This cluster cannot check whether somebody else changes the item "
@@ -49,22 +50,16 @@ export function editor({text, expiresAt, action, item, done, cancel}) {
       element("button", {class: "danger", onclick: () => save(answer?.etag ?? null)}, "Replace it with mine")));
   }
 
+  function submit(event) {
+    event.preventDefault();
+    save();
+  }
+
   field.addEventListener("keydown", (event) => {
-    if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) save();
     if (event.key === "Escape" && field.value === text) cancel();
   });
-  return element("form", {class: "editor", onsubmit: (event) => { event.preventDefault(); save(); }},
+  return element("form", {class: "editor", onkeydown: submitByKeys, onsubmit: submit},
     field, expiry.fields, notice,
     element("p", {class: "actions"}, element("button", {type: "submit", class: "main"}, action),
       element("button", {onclick: cancel}, "Cancel"), element("small", {}, "Ctrl + Enter saves")));
-}
-
-function problemOf(text) {
-  try {
-    const value = JSON.parse(text);
-    const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-    return isObject ? null : "An item is a JSON object: { … }.";
-  } catch (error) {
-    return `This is not valid JSON: ${error.message}`;
-  }
 }

@@ -60,6 +60,24 @@ export const field = (label, properties) => element("label", {class: "field"}, l
 export const choice = (label, name, options) => element("label", {class: "field"}, label,
   element("select", {name}, Object.entries(options).map(([value, text]) => element("option", {value}, text))));
 
+/** Handles the event "keydown" of a form: Ctrl + Enter submits it, also from a text area. */
+export function submitByKeys(event) {
+  if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+  event.preventDefault();
+  event.currentTarget.querySelector("[type=submit]").click();
+}
+
+/** Makes a list of terms and their values from pairs. Pairs without a value are left out. */
+export const terms = (kind, pairs) => element("dl", {class: kind}, pairs.filter(([, value]) => value)
+  .map(([term, value]) => element("div", {}, element("dt", {}, term), element("dd", {}, value))));
+
+/** Makes a summary that unfolds. `content` is called when it first does. */
+export function unfolding(summary, content, properties = {}) {
+  const details = element("details", properties, element("summary", {}, summary));
+  details.addEventListener("toggle", () => details.append(element("div", {}, content())), {once: true});
+  return details;
+}
+
 export const problem = (error) => element("p", {class: "notice bad", role: "alert"}, error.message);
 
 /**

@@ -3,9 +3,9 @@
 import {element, problem, show, table} from "./element.js";
 import {moment, plural, timeOf} from "./format.js";
 import {parsePage} from "./json.js";
-import {PREVIEW_CHARACTERS, itemLink} from "./listing.js";
 import {path, send} from "./server.js";
-import {tableHeading} from "./trail.js";
+import {itemLink, tableHeading} from "./trail.js";
+import {PREVIEW_CHARACTERS} from "./value.js";
 
 const SHOWN = 100;
 const COLUMNS = [{name: "Key", kind: "key"}, {name: "Change", kind: "name"}, {name: "Value", kind: "value"},

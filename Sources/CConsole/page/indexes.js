@@ -2,7 +2,7 @@
 
 import {confirm, element, field, problem, show, table} from "./element.js";
 import {count} from "./format.js";
-import {pointers} from "./listing.js";
+import {pointers} from "./query.js";
 import {isAddressable, path, read, repeat, send} from "./server.js";
 import {tableHeading} from "./trail.js";
 

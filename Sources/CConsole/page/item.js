@@ -5,7 +5,7 @@ import {editor} from "./editor.js";
 import {confirm, element, show, table} from "./element.js";
 import {expiryText} from "./expiry.js";
 import {bytes, moment, timeOf} from "./format.js";
-import {indented, itemText} from "./json.js";
+import {compact, indented, itemText} from "./json.js";
 import {read, repeat} from "./server.js";
 import {trail} from "./trail.js";
 
@@ -29,13 +29,14 @@ async function open(content, item, ...notices) {
   const seen = {...item, etag: answer.etag};
   const raw = itemText(answer.text);
   const text = indented(raw);
-  const edit = () => show(content, editor({
-    text, expiresAt: answer.expiresAt, action: "Save", item: () => seen, cancel: () => open(content, item),
+  const edit = () => showEditor(content, editor({
+    text, isCompact: raw === compact(raw), expiresAt: answer.expiresAt, action: "Save", item: () => seen,
+    cancel: () => open(content, item),
     done: (trace) => open(content, item, trace && saved("Saved.", trace)),
   }));
   show(content, notices, !isCertain && uncertainty(),
     longText(text, raw), element("p", {}, expiryText(answer.expiresAt)),
-    element("p", {class: "lead viewing"}, "To change this item, turn on Editing at the top of the page."),
+    editingHint(),
     element("p", {class: "change actions"},
       element("button", {class: "main", onclick: edit}, "Edit"),
       element("button", {class: "danger", onclick: () => remove(content, seen)}, "Delete")));
@@ -51,12 +52,22 @@ export function longText(text, raw) {
   return [pre, rest];
 }
 
+export function showEditor(content, form) {
+  show(content, form);
+  const field = form.querySelector("textarea");
+  field.setSelectionRange(0, 0);
+  field.focus();
+}
+
+export const editingHint = () =>
+  element("p", {class: "gaps viewing"}, "To change this item, turn on Editing at the top of the page.");
+
 export const missingItem = () => element("p", {class: "lead"}, "There is no item with this key.");
 
 export const uncertainty = () => element("p", {class: "notice"},
   "Too few nodes answer to know the newest version. This is that of one copy.");
 
-const saved = (text, trace) => element("p", {class: "notice good", role: "status"}, text, " ",
+export const saved = (text, trace) => element("p", {class: "notice good", role: "status"}, text, " ",
   element("a", {class: "cluster-wide", href: `#/traces/${trace}`}, "Trace of this change"));
 
 async function remove(content, item, isForced = false) {

@@ -1,6 +1,6 @@
 // JSON as text. Items are never converted to JavaScript values and back, which would round large numbers.
 
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
+export const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
 
 /** Returns the text of the item in the answer to a GET: {"key":KEY,"item":ITEM}. */
 export function itemText(answer) {
@@ -37,7 +37,21 @@ export function indented(text) {
   return withoutDirections(lines.join(""));
 }
 
-/** Parses a page of items or changes. Each `item` becomes its text on one line, cut after `length` characters. */
+/** Returns the same JSON without white space. */
+export const compact = (text) => text.match(TOKEN).join("");
+
+/** Returns why a text is no JSON object, or null if it is one. */
+export function problemOf(text) {
+  try {
+    const value = JSON.parse(text);
+    const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+    return isObject ? null : "An item is a JSON object: { … }.";
+  } catch (error) {
+    return `This is not valid JSON: ${error.message}`;
+  }
+}
+
+/** Parses a page of changes. Each `item` becomes its text on one line, cut after `length` characters. */
 export function parsePage(text, length) {
   const itemDepth = 4; // {"items":[{"item":{
   let depth = 0, page = "", item = "";

@@ -1,67 +1,85 @@
-// One page of a scan or a query: the items with their values and expiries, and the links to other pages.
+// One page of a search: its items, how many were examined, the same request as code, and the links to other pages.
 //
 // The address has the search and the cursor of its page. A cursor leads only forwards, so those of the earlier pages
 // are kept in the browser's history entry, where they survive a reload.
+//
+// A search has the name of its `table`, `columns(rows)` as `sheet` takes them, the `samples` of code, and
+// `read(cursor, limit)`. That sends one request, and returns {rows, examined, next, characters}.
 
-import {element, field, problem, show, table} from "./element.js";
-import {moment, plural} from "./format.js";
-import {parsePage} from "./json.js";
-import {isAddressable, path} from "./server.js";
+import {downloadMenu} from "./download.js";
+import {element, problem, show} from "./element.js";
+import {count, plural} from "./format.js";
+import {samplePanel} from "./samples.js";
+import {sheet} from "./sheet.js";
 
-export const PAGE = 50;
-export const PREVIEW_CHARACTERS = 160;
+const PAGE = 50;
+/** A filter can leave few items of an answer, so a page takes further answers within these bounds. */
+const MOST_REQUESTS = 20;
+const MOST_CHARACTERS = 1 << 20;
 
-/** Splits a list such as "/city, /age". */
-export const pointers = (text) => text.split(",").map((pointer) => pointer.trim()).filter(Boolean);
+/** Whether the user has just asked for the next listing, which then takes the keyboard. */
+let isAsked = false;
 
-/** Makes the form of a scan or a query. A filter and the choice of fields follow `content`. */
-export const searchForm = (query, ...content) => addressForm(query, content,
-  field("Filter", {name: "filter", class: "wide", placeholder: '/city eq "Rome" and /age ge 18'}),
-  field("Show only", {name: "fields", placeholder: "/name, /age"}),
-  element("button", {type: "submit"}, "Find"));
-
-/** Makes a form that puts its fields into the address. */
-export function addressForm(query, ...content) {
-  const form = element("form", {role: "search", class: "fields", onsubmit: (event) => {
+/** Makes a form that puts its fields into the address. `placeOf` returns the part of the address before them. */
+export function addressForm(placeOf, ...content) {
+  const form = element("form", {role: "search", class: "search card", onsubmit: (event) => {
     event.preventDefault();
-    go(new URLSearchParams([...new FormData(form)].filter(([, value]) => value !== "")), []);
+    go(new URLSearchParams([...new FormData(form)].filter(([, value]) => value !== "")), [], placeOf());
   }}, content);
-  for (const input of form.querySelectorAll("[name]")) {
-    if (query.has(input.name)) input.value = query.get(input.name);
-  }
   return form;
 }
 
-/** Shows the answer that `ask` returns, or its error, so that the search above it can be corrected. */
-export async function showListing(place, {name, query, ask, whenEmpty,
-  parse = (text) => parsePage(text, PREVIEW_CHARACTERS), tabulate = (items) => itemTable(name, items)}) {
-  let page;
-  try {
-    page = parse((await ask()).text);
-  } catch (error) {
-    return show(place, problem(error));
+/** Gives the fields within `part` the values that the address has for them. */
+export function fillFrom(query, part) {
+  for (const input of part.querySelectorAll("[name]")) {
+    if (query.has(input.name)) input.value = query.get(input.name);
   }
-  const examined = page.scanned === undefined ? "The search" : `After ${plural(page.scanned, "item")}, the search`;
-  show(place, page.items.length > 0 && tabulate(page.items),
-    page.items.length === 0 && !page.next
-      && element("p", {class: "lead"}, query.has("after") ? "There are no further items." : whenEmpty),
-    page.items.length < PAGE && page.next
-      && element("p", {class: "notice"}, `${examined} has stopped early. The next page continues it.`),
-    pageLinks(query, page.next));
 }
 
-export const itemLink = (name, key) =>
-  isAddressable(key) ? element("a", {class: "text", href: `#/tables/${path(name)}/items/${path(key)}`}, key) : key;
+export async function readPage(search, cursor) {
+  const page = {rows: [], examined: 0, characters: 0, next: cursor};
+  for (let requests = 0; requests < MOST_REQUESTS; requests += 1) {
+    const answer = await search.read(page.next, PAGE);
+    page.rows.push(...answer.rows);
+    page.examined += answer.examined;
+    page.characters += answer.characters;
+    page.next = answer.next;
+    if (!page.next || page.rows.length >= PAGE || page.characters >= MOST_CHARACTERS) break;
+  }
+  return page;
+}
 
-function itemTable(name, items) {
-  const expires = items.some((item) => item.expires_at);
-  const times = [...(expires ? ["Expires"] : []), "Last change"].map((name) => ({name, kind: "name"}));
-  return table([{name: "Key", kind: "key"}, {name: "Value", kind: "value"}, ...times], items.map((item) => [
-    itemLink(name, item.key),
-    element("span", {class: "text"}, item.item),
-    ...(expires ? [item.expires_at ? moment(item.expires_at) : "never"] : []),
-    moment(item.time),
-  ]));
+/** Shows a page of the search that `makeSearch` returns, or an error, so that the form above it can be corrected. */
+export async function showListing(place, query, makeSearch) {
+  const takesKeyboard = isAsked;
+  isAsked = false;
+  show(place, element("p", {class: "gaps"}, "Reading …"));
+  try {
+    const search = makeSearch();
+    const page = await readPage(search, query.get("after") ?? undefined);
+    const whenEmpty = query.has("after") ? "There are no further items." : search.whenEmpty;
+    show(place, results(search, page, whenEmpty), pageLinks(query, page.next));
+    if (takesKeyboard) place.querySelector(".tally").focus();
+    return page.rows;
+  } catch (error) {
+    show(place, problem(error));
+    return [];
+  }
+}
+
+/** Draws a page with its tools. PartiQL does not tell how many items it has examined, and `examined` is NaN. */
+export function results(search, {rows, examined, next}, whenEmpty) {
+  const notice = element("div", {role: "status"});
+  const {table, chooser} = rows.length > 0 ? sheet(search.table, rows, search.columns(rows)) : {};
+  const code = search.samples && samplePanel(search.samples);
+  const tally = element("p", {class: "tally", tabindex: "-1"},
+    element("b", {}, plural(rows.length, "item")),
+    !Number.isNaN(examined) && ` returned of ${count(examined)} examined`, next && " on this page");
+  return [
+    element("div", {class: "tools"}, tally, chooser, table && downloadMenu(search, notice), code?.button),
+    code?.panel, notice,
+    table ?? element("p", {class: "empty"}, next ? "No item matches so far. The next page goes on." : whenEmpty),
+  ];
 }
 
 function pageLinks(query, next) {
@@ -79,13 +97,15 @@ function pageLinks(query, next) {
   return element("p", {class: "actions"},
     after && link("First page", false, null, []),
     earlier.length > 0 && link("Previous page", "button", earlier.at(-1), earlier.slice(0, -1)),
-    next && link(`Next ${PAGE}`, "button", next, [...earlier, after]));
+    next && link("Next page", "button", next, [...earlier, after]));
 }
 
-const addressOf = (query) => [location.hash.split("?")[0], query.toString()].filter(Boolean).join("?");
+const addressOf = (query, place = location.hash.split("?")[0]) => [place, query.toString()].filter(Boolean).join("?");
 
-/** Opens a page of the present view. The same address is read again. */
-function go(query, earlier) {
-  if (addressOf(query) !== location.hash) history.pushState({earlier}, "", addressOf(query));
+/** Opens a page of a search. The same address is read again. */
+function go(query, earlier, place) {
+  const address = addressOf(query, place);
+  if (address !== location.hash) history.pushState({earlier}, "", address);
+  isAsked = true;
   window.dispatchEvent(new Event("hashchange"));
 }

@@ -9,12 +9,13 @@ import {showTables} from "./tables.js";
 import {showNewItem, showTable} from "./table.js";
 import {showItem} from "./item.js";
 import {showIndexes} from "./indexes.js";
-import {showQuery} from "./query.js";
 import {showFeed} from "./feed.js";
 import {showOptions} from "./options.js";
-import {
-  showDynamoIndexes, showDynamoItem, showDynamoQuery, showDynamoTable, showNewDynamoItem, showStatements,
-} from "./dynamodb.js";
+import {showDynamoIndexes} from "./dynamodb-indexes.js";
+import {showDynamoItem, showNewDynamoItem} from "./dynamodb-item.js";
+import {showStatements} from "./dynamodb-statement.js";
+import {showStream} from "./stream.js";
+import {showTrigger, showTriggers} from "./triggers.js";
 import {showArchive} from "./archive.js";
 import {VIEWS, showMetrics} from "./metrics.js";
 import {showTablePatterns} from "./patterns.js";
@@ -26,7 +27,7 @@ import {showTop} from "./top.js";
 import {showTraces} from "./traces.js";
 
 /** Makes a view that reads its table first, and passes it as `entry` to the view for that kind of table. */
-const ofTable = (native, dynamo = showDynamoTable) => async (place, context) => {
+const ofTable = (native, dynamo = showTable) => async (place, context) => {
   const entry = await read(`api/v1/tables/${path(context.names[0])}`);
   await (entry.key_schema ? dynamo : native)(place, {...context, entry});
 };
@@ -38,8 +39,10 @@ const views = [
   [/^tables\/([^/]+)\/new$/, ofTable(showNewItem, showNewDynamoItem)],
   [/^tables\/([^/]+)\/items\/([^/]+)$/, ofTable(showItem, showDynamoItem)],
   [/^tables\/([^/]+)\/indexes$/, ofTable(showIndexes, showDynamoIndexes)],
-  [/^tables\/([^/]+)\/indexes\/([^/]+)$/, ofTable(showQuery, showDynamoQuery)],
-  [/^tables\/([^/]+)\/changes$/, ofTable(showFeed)],
+  [/^tables\/([^/]+)\/indexes\/([^/]+)$/, ofTable(showTable)],
+  [/^tables\/([^/]+)\/changes$/, ofTable(showFeed, showStream)],
+  [/^tables\/([^/]+)\/triggers$/, showTriggers],
+  [/^tables\/([^/]+)\/triggers\/([^/]+)$/, showTrigger],
   [/^tables\/([^/]+)\/options$/, ofTable(showOptions)],
   [/^tables\/([^/]+)\/partiql$/, ofTable(showTable, showStatements)],
   [/^tables\/([^/]+)\/patterns$/, ofTable(showTablePatterns, showTablePatterns)],

@@ -1,27 +1,14 @@
 // The options of a table: the default TTL, the default consistency and the changes feed.
 
 import {choice, element, field, problem, show, table} from "./element.js";
-import {bytes, count, duration, plural} from "./format.js";
+import {bytes, count, duration} from "./format.js";
 import {path, send} from "./server.js";
 import {tableHeading} from "./trail.js";
 
 const FEED_SECONDS = 86_400, FEED_BYTES = 2 ** 30;
 
-const ttlText = (seconds) => `${count(seconds)} s${seconds < 120 ? "" : ` (${duration(seconds * 1_000)})`}`;
-
-export const keyPhrase = (schema) => schema.map(({name, type}) => `${name} (${type})`).join(" and ");
-
-/** Returns a phrase for each option that is set. */
-export const optionPhrases = ({
-  ttl, ttl_attribute, consistency, changes, indexes, key_schema, deletion_protection, stream,
-}) => [
-  key_schema && `DynamoDB table with the key ${keyPhrase(key_schema)}`,
-  ttl_attribute && `TTL by the attribute ${ttl_attribute}`,
-  stream && `stream of ${stream}`,
-  deletion_protection && "protected from deletion",
-  ttl && `TTL ${ttlText(ttl)}`, consistency && `${consistency} consistency`, changes && "changes feed",
-  indexes && plural(indexes.length, "index", "indexes"),
-].filter(Boolean);
+export const ttlText = (seconds) =>
+  `${count(seconds)} s${seconds < 120 ? "" : ` (${duration(seconds * 1_000)})`}`;
 
 export const showOptions = (place, {entry}) => present(place, entry);
 

@@ -1,58 +1,95 @@
-// A query of one index: values for its leading fields, and a range or a prefix for the next one.
+// The search in a native table: a scan by prefix, or a query of one index with values for its leading fields and a
+// range or a prefix for the next one.
 
-import {choice, element, field, show} from "./element.js";
+import {attributeOf, membersOf} from "./attributes.js";
+import {element} from "./element.js";
+import {moment} from "./format.js";
 import {scalarText} from "./json.js";
-import {PAGE, pointers, searchForm, showListing} from "./listing.js";
-import {path, read, send} from "./server.js";
-import {tableHeading} from "./trail.js";
+import {parsePlain} from "./plain.js";
+import {curlSample} from "./samples.js";
+import {path, send} from "./server.js";
+import {otherColumns} from "./sheet.js";
+import {itemLink} from "./trail.js";
 
-export async function showQuery(place, {names: [name, index], query}) {
-  const target = `api/v1/tables/${path(name, "indexes", index)}`;
-  const {fields} = await read(target);
-  const list = element("div", {});
-  show(place, tableHeading(name, "Indexes"), element("h2", {}, `Query ${index}`),
-    element("p", {class: "lead"}, 'Rome and "18" are strings; 18, true and null are not.'),
-    queryForm(fields, query), list);
-  await showListing(list, {name, query, whenEmpty: "No item matches.",
-    ask: () => send("POST", `${target}/query`, {body: bodyOf(fields, query), isReading: true})});
+/** Splits a list such as "/city, /age". */
+export const pointers = (text) => text.split(",").map((pointer) => pointer.trim()).filter(Boolean);
+
+/** Returns the search of an address, as `showListing` takes it. `index` is undefined for a scan. */
+export function nativeSearch(entry, index, query) {
+  const requestOf = (more) => (index ? queryRequest(entry, index, query, more) : scanRequest(entry, query, more));
+  const first = requestOf({});
+  const whenEmpty = index || query.get("filter") ? "No item matches."
+    : query.get("prefix") ? "No key begins so." : "This table has no items yet.";
+  return {
+    table: entry.name,
+    whenEmpty,
+    samples: {curl: curlSample(first.target, first.body)},
+    columns: (rows) => columnsOf(entry, index, rows),
+    async read(after, limit) {
+      const {target, body} = requestOf({limit, versions: true, ...(after && {after})});
+      return pageOf((await send(body ? "POST" : "GET", target, {body, isReading: true})).text);
+    },
+  };
 }
 
-function queryForm(fields, query) {
-  const legend = element("legend", {});
-  const range = element("fieldset", {}, legend,
-    choice("From", "lower", {ge: "≥", gt: ">"}), field("Lower bound", {name: "from"}),
-    choice("To", "upper", {le: "≤", lt: "<"}), field("Upper bound", {name: "to"}),
-    field("Or begins with", {name: "prefix"}));
-  const form = searchForm(query,
-    element("fieldset", {}, fields.map((pointer, place) =>
-      field(`${pointer} equals`, {type: "search", name: `equals${place}`}))),
-    range, choice("Order", "reverse", {"": "ascending", true: "descending"}));
-  const nameRange = () => {
-    const next = fields.find((_, place) => form.elements[`equals${place}`].value === "");
-    range.hidden = range.disabled = next === undefined;
-    show(legend, `Range of ${next}`);
-  };
-  form.addEventListener("input", nameRange);
-  nameRange();
-  return form;
+function scanRequest(entry, query, more) {
+  const wanted = new URLSearchParams(more);
+  for (const parameter of ["prefix", "filter"]) {
+    if (query.get(parameter)) wanted.set(parameter, query.get(parameter));
+  }
+  if (query.get("fields")) wanted.set("fields", pointers(query.get("fields")).join());
+  return {target: [`api/v1/tables/${path(entry.name)}/items`, wanted.toString()].filter(Boolean).join("?")};
 }
 
 /** Writes the body as text, so that operands keep all their digits. */
-function bodyOf(fields, query) {
+function queryRequest(entry, {name, fields}, query, more) {
   const values = fields.map((_, place) => query.get(`equals${place}`));
   const given = values.filter((value) => value !== null);
   const gap = values.slice(0, given.length).indexOf(null);
   if (gap >= 0) throw new Error(`Give a value for ${fields[gap]}, too: an index is searched from its first field on.`);
-  const member = (name, write) => query.has(name) ? write(query.get(name)) : null;
-  const members = {
-    equals: `[${given.map((value) => scalarText(value))}]`,
-    [query.get("lower") === "gt" ? "gt" : "ge"]: member("from", scalarText),
-    [query.get("upper") === "lt" ? "lt" : "le"]: member("to", scalarText),
-    prefix: member("prefix", (text) => text.startsWith('"') ? scalarText(text) : JSON.stringify(text)),
-    filter: member("filter", JSON.stringify),
-    fields: member("fields", (text) => JSON.stringify(pointers(text))),
-    after: member("after", JSON.stringify),
-    reverse: query.get("reverse") === "true", limit: PAGE, versions: true,
+  const member = (parameter, write) => query.has(parameter) && write(query.get(parameter));
+  const members = [
+    ["equals", given.length > 0 && `[${given.map((value) => scalarText(value))}]`],
+    [query.get("lower") === "gt" ? "gt" : "ge", member("from", scalarText)],
+    [query.get("upper") === "lt" ? "lt" : "le", member("to", scalarText)],
+    ["prefix", member("prefix", (text) => (text.startsWith('"') ? scalarText(text) : JSON.stringify(text)))],
+    ["filter", member("filter", JSON.stringify)],
+    ["fields", member("fields", (text) => JSON.stringify(pointers(text)))],
+    ["reverse", query.get("reverse") === "true" && "true"],
+    ...Object.entries(more).map(([parameter, value]) => [parameter, JSON.stringify(value)]),
+  ];
+  return {
+    target: `api/v1/tables/${path(entry.name, "indexes", name)}/query`,
+    body: `{${members.filter(([, text]) => text).map(([parameter, text]) => `"${parameter}":${text}`)}}`,
   };
-  return `{${Object.entries(members).map(([name, text]) => `"${name}":${text}`)}}`;
+}
+
+/** An answer counts the examined items only if it had a filter. */
+function pageOf(text) {
+  const {items, scanned, next} = parsePlain(text).M;
+  const rows = items.L.map(({M: {key, item, time, expires_at: expiresAt}}) =>
+    ({key: key.S, item: item.M, time: time.S, expiresAt: expiresAt?.S}));
+  return {rows, examined: Number(scanned?.N ?? rows.length), next: next?.S, characters: text.length};
+}
+
+/** The column of a top-level field has the name of its attribute, and that of a nested one its pointer. */
+function pointerColumn(pointer) {
+  const names = pointer.split("/").slice(1).map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
+  const within = (value, name) => value && attributeOf(value.M ?? Object.fromEntries(membersOf(value) ?? []), name);
+  return {name: names.length === 1 ? names[0] : pointer, value: (row) => names.reduce(within, {M: row.item})};
+}
+
+const timeColumn = (name, member) => ({
+  name, kind: "beside", isBesideItem: true, value: (row) => row[member] && {S: row[member]},
+  view: (value) => element("time", {}, moment(value.S)),
+});
+
+function columnsOf(entry, index, rows) {
+  const key = {name: "Key", kind: "key", isBesideItem: true, value: (row) => ({S: row.key}),
+    view: (value) => itemLink(entry.name, value.S)};
+  const indexed = new Set([index, ...entry.indexes ?? []].flatMap((one) => one?.fields ?? []));
+  const isUsed = (column) => rows.some(column.value);
+  const first = [key, ...[...indexed].map(pointerColumn).filter(isUsed)];
+  const last = [timeColumn("Expires", "expiresAt"), timeColumn("Last change", "time")].filter(isUsed);
+  return {first, others: otherColumns(rows, first), last};
 }

@@ -17,7 +17,12 @@ export function allowChanges(allowed) { isEditing = allowed; }
 export const mayChange = () => isEditing;
 export const setToken = (token) => sessionStorage.setItem(TOKEN, token);
 export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
-export const removeToken = () => sessionStorage.removeItem(TOKEN);
+
+/** Also removes the choices of columns, which have names of tables and attributes. */
+export function removeToken() {
+  sessionStorage.removeItem(TOKEN);
+  localStorage.clear();
+}
 
 /** Whether the token is known to be one for some tables only. */
 export const isLimited = () => document.body.classList.contains("limited");
@@ -30,7 +35,7 @@ export function path(...parts) {
   return parts.map(encodeURIComponent).join("/");
 }
 
-/** Sends a request and returns the text of its answer, with its ETag, expiry and trace id. Throws for every error. */
+/** Sends a request and returns the text of its answer, with its ETag, expiry, date and trace id. Throws for errors. */
 export async function send(method, target,
   {body, signal, fields = {}, isPolling = false, isReading = method === "GET"} = {}) {
   if (!isReading && !isEditing) throw new Error("Turn on editing first.");
@@ -50,7 +55,7 @@ export async function send(method, target,
   announce(false);
   const {status, headers: received} = response;
   const answer = {status, text, etag: received.get("ETag"), trace: received.get("X-Trace-ID"),
-    expiresAt: received.get("X-Expires-At")};
+    expiresAt: received.get("X-Expires-At"), clusterTime: Date.parse(received.get("Date"))};
   if (response.ok) return answer;
   if (status === 401 && token === sessionStorage.getItem(TOKEN)) {
     window.dispatchEvent(new CustomEvent("token", {detail: Boolean(token)}));

@@ -1,52 +1,54 @@
-// One table: its items by prefix and filter, page by page, the creation of an item, and the deletion of the table.
+// One table of either kind: its description and its search, the creation of a native item, and the table's deletion.
 
-import {confirm, element, field, show} from "./element.js";
-import {bytes, plural} from "./format.js";
-import {path, read, send} from "./server.js";
+import {dynamoForm} from "./dynamodb-form.js";
+import {dynamoSearch} from "./dynamodb-query.js";
 import {editor} from "./editor.js";
-import {PAGE, pointers, searchForm, showListing} from "./listing.js";
-import {optionPhrases} from "./options.js";
-import {tableHeading, trail} from "./trail.js";
+import {confirm, element, problem, show} from "./element.js";
+import {plural} from "./format.js";
+import {showListing} from "./listing.js";
+import {nativeForm} from "./query-form.js";
+import {nativeSearch} from "./query.js";
+import {schemaList} from "./schema.js";
+import {path, read, send} from "./server.js";
+import {DYNAMO_TABS, NATIVE_TABS, tableHeading, trail} from "./trail.js";
+import {ownerOf, readTriggers} from "./trigger-state.js";
 
-export const factsOf = (entry) =>
-  [plural(entry.item_count, "item"), bytes(entry.bytes), ...optionPhrases(entry)].join(", ");
-
-export async function showTable(place, {names: [name], query, entry}) {
-  const facts = element("p", {class: "lead"}, factsOf(entry));
-  const list = element("div", {});
-  show(place, tableHeading(name, "Items"),
-    element("div", {class: "bar"}, facts,
-      element("span", {class: "change actions"},
-        element("a", {class: "button", href: `#/tables/${path(name)}/new`}, "New item"), dropButton(name, facts))),
-    searchForm(query, field("Keys that begin with", {type: "search", name: "prefix"})), list);
-  const whenEmpty = query.get("filter") ? "No item matches."
-    : query.get("prefix") ? "No key begins so." : "This table has no items yet.";
-  await showListing(list, {name, query, whenEmpty, ask: () => scan(name, query)});
+export async function showTable(place, {names: [name, indexName], query, entry}) {
+  const index = entry.indexes?.find((one) => one.name === indexName);
+  if (indexName && !index) throw new Error(`The table has no index ${indexName}.`);
+  const isDynamo = Boolean(entry.key_schema);
+  const owner = ownerOf(entry);
+  const notice = element("div", {}, owner && ownerNotice(owner));
+  const list = element("section", {"aria-label": "Results"});
+  const isKept = entry.deletion_protection || (owner && await hasTriggers(owner));
+  const actions = element("span", {class: "change actions"},
+    !owner && element("a", {class: "button", href: `#/tables/${path(name)}/new`}, "New item"),
+    !isKept && element("button", {class: "danger", onclick: () => drop(entry, notice)}, "Delete table"));
+  const {form, learn} = isDynamo ? dynamoForm(entry, index, query) : {form: nativeForm(entry, index, query)};
+  show(place, tableHeading(name, "Items", isDynamo ? DYNAMO_TABS : NATIVE_TABS, actions), notice, schemaList(entry),
+    form, list);
+  const rows = await showListing(list, query, () => (isDynamo ? dynamoSearch : nativeSearch)(entry, index, query));
+  learn?.(rows);
 }
 
-export function scan(name, query) {
-  const wanted = new URLSearchParams({limit: PAGE, versions: true});
-  for (const parameter of ["prefix", "filter", "after"]) {
-    if (query.get(parameter)) wanted.set(parameter, query.get(parameter));
-  }
-  if (query.get("fields")) wanted.set("fields", pointers(query.get("fields")).join());
-  return send("GET", `api/v1/tables/${path(name)}/items?${wanted}`);
-}
+const hasTriggers = (table) => readTriggers(table).then((triggers) => triggers.length > 0, () => true);
 
-/** Makes the button that deletes a table. An error replaces the content of `facts`. */
-export const dropButton = (name, facts) =>
-  element("button", {class: "danger", onclick: () => drop(name, facts)}, "Delete table");
+const ownerNotice = (owner) => element("p", {class: "notice"}, "The ",
+  element("a", {href: `#/tables/${path(owner)}/triggers`}, `triggers of ${owner}`),
+  " keep their positions and saved batches in this table. Change it only with hedgehogctl.");
 
-async function drop(name, facts) {
+async function drop(entry, notice) {
+  const {name} = entry;
   const {count: items, exact} = await read(`api/v1/tables/${path(name)}/count`).catch(() => ({count: null}));
   const number = items === null ? "all its items" : `${exact ? "its" : "about"} ${plural(items, "item")}`;
-  const explanation = `The table and ${number} will be gone for good.`;
+  const batches = ownerOf(entry) ? " That includes saved batches, so resend them first." : "";
+  const explanation = `The table and ${number} will be gone for good.${batches}`;
   if (!await confirm(`Delete the table ${name}?`, explanation, "Delete table", name)) return;
   try {
     await send("DELETE", `api/v1/tables/${path(name)}?confirm=${path(name)}`);
     location.hash = "#/tables";
   } catch (error) {
-    show(facts, element("span", {class: "bad", role: "alert"}, error.message));
+    show(notice, problem(error));
   }
 }
 

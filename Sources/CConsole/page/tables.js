@@ -1,24 +1,31 @@
-// The list of tables with their numbers of items, their traffic and their patterns, and the creation of a table.
+// The list of tables with their numbers of items, their traffic and their patterns.
 
 import {element, show, table} from "./element.js";
 import {bytes, count, moment, percent, rate} from "./format.js";
-import {optionPhrases} from "./options.js";
+import {showNewTable} from "./new-table.js";
 import {followPatterns} from "./patterns.js";
-import {isLimited, path, read, send} from "./server.js";
+import {kindOf, optionPhrases} from "./schema.js";
+import {isLimited, path, read} from "./server.js";
 import {followTableTraffic} from "./table-traffic.js";
 
 /** The most tables whose items are counted on all replicas. The others show the number that this node knows. */
 const COUNTED = 100;
 const PATTERNS = 5;
-const COLUMNS = [{name: "Name"}, {name: "Items", kind: "number"}, {name: "Size", kind: "number"},
+const COLUMNS = [{name: "Name"}, {name: "Kind"}, {name: "Items", kind: "number"}, {name: "Size", kind: "number"},
   ...["Requests / s", "4xx", "5xx"].map((name) => ({name, kind: "number cluster-wide"})), {name: "Options"},
-  {name: "Created"}];
+  {name: "Created", kind: "name"}];
 
-export async function showTables(place, {until}) {
-  const list = element("div", {});
-  show(place, element("h1", {}, "Tables"), creation(), list);
+export async function showTables(place, {query, until}) {
+  if (query.has("new")) return showNewTable(place);
+  const list = element("div", {class: "catalogue"});
+  const creation = element("span", {class: "change actions"},
+    element("a", {class: "button", href: "#/tables?new"}, "New table"));
+  show(place, element("div", {class: "title"}, element("h1", {}, "Tables"), creation), list);
   const {tables} = await read("api/v1/tables");
-  if (tables.length === 0) return show(list, element("p", {class: "lead"}, "There are no tables yet."));
+  if (tables.length === 0) {
+    return show(list, element("p", {class: "empty"}, "There are no tables yet. ",
+      element("span", {class: "viewing"}, "To create one, turn on Editing at the top of the page.")));
+  }
   const numbers = tables.map((entry) =>
     element("span", {}, entry.item_count < 0 ? "–" : `≈ ${count(entry.item_count)}`));
   const figures = tables.map((entry) => [entry.bytes === undefined ? "unknown" : bytes(entry.bytes), "–", "–", "–"]
@@ -26,8 +33,8 @@ export async function showTables(place, {until}) {
   const remark = element("p", {class: "gaps"});
   const patterns = element("section", {"aria-label": "Patterns"});
   show(list, table(COLUMNS, tables.map((entry, index) => [
-    element("a", {href: `#/tables/${path(entry.name)}`}, entry.name), numbers[index], ...figures[index],
-    optionPhrases(entry).join(", ") || null, moment(entry.created_at),
+    element("a", {href: `#/tables/${path(entry.name)}`}, entry.name), kindOf(entry), numbers[index],
+    ...figures[index], optionPhrases(entry).join(", ") || null, moment(entry.created_at),
   ])), remark, element("h2", {}, "Most work in the last minute"), patterns);
   until(followPatterns(patterns, {limit: PATTERNS}));
   if (!isLimited()) {
@@ -52,21 +59,4 @@ function showTraffic([size, requests, mistakes, errors], sums, copies) {
   mistakes.textContent = share("4xx");
   errors.textContent = share("5xx");
   errors.classList.toggle("bad", sums?.["5xx"] > 0);
-}
-
-function creation() {
-  const name = element("input", {name: "table", required: true, maxlength: 128, pattern: "[A-Za-z0-9_.\\-]+",
-    title: "Letters, digits and _ . -", placeholder: "New table", "aria-label": "Name of the new table",
-    autocomplete: "off"});
-  const problem = element("p", {class: "notice bad", role: "alert", hidden: true});
-  return element("form", {class: "change", onsubmit: async (event) => {
-    event.preventDefault();
-    try {
-      await send("POST", "api/v1/tables", {body: JSON.stringify({name: name.value})});
-      location.hash = `#/tables/${path(name.value)}`;
-    } catch (error) {
-      problem.hidden = false;
-      show(problem, error.message);
-    }
-  }}, name, element("button", {type: "submit"}, "Create"), problem);
 }

@@ -3,9 +3,9 @@
 import {element, problem, show, silentNotice, table} from "./element.js";
 import {bytes, count, plural} from "./format.js";
 import {shortened} from "./json.js";
-import {PREVIEW_CHARACTERS} from "./listing.js";
 import {followChartedPatterns} from "./patterns.js";
 import {read, repeat} from "./server.js";
+import {PREVIEW_CHARACTERS} from "./value.js";
 
 const MEASURES = {requests: "By requests", bytes: "By bytes", throttled: "By throttling", refused: "By refusals",
   work: "By work", patterns: "Patterns"};

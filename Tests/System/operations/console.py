@@ -33,10 +33,11 @@ SIZES = [(1280, False), (1280, True), (390, False), (390, True)]
 class User:
     """Uses one page of the console, and takes a picture of each view if a folder for them is given."""
 
-    def __init__(self, test, node, pictures):
-        self.browser = Browser(test.folder)
+    def __init__(self, test, node, pictures, flags=()):
+        self.browser = Browser(test.folder, flags)
         test.at_end(self.browser.end)
-        self.browser.resize(1280)
+        self.width = 1280
+        self.browser.resize(self.width)
         self.node = node
         self.pictures = pictures
 
@@ -52,7 +53,7 @@ class User:
         for width, is_dark in SIZES if name and self.pictures else ():
             self.browser.resize(width, is_dark=is_dark)
             self.browser.picture(f"{self.pictures}/{name}-{width}{'-dark' if is_dark else ''}.png")
-        self.browser.resize(1280)
+        self.browser.resize(self.width)
 
     def change(self, button, done, action="Save"):
         """Clicks a button that changes an item. A cluster that cannot check conditions asks for another click."""
@@ -108,13 +109,11 @@ def change_items(test, user, cluster):
     user.see("All 3 nodes are up", "cluster")
     browser.click("Tables")
     user.see("There are no tables yet")
-    is_shown = browser.evaluate("document.querySelector('[name=table]').checkVisibility()")
-    test.checks.expect(not is_shown, "nothing can be changed before editing is turned on")
+    test.checks.expect(console_dynamodb.controls(user) == [], "nothing can be changed before editing is turned on")
     browser.click("Editing")
-    browser.fill("[name=table]", "guests")
-    browser.click("Create")
-    user.see("This table has no items yet")
+    console_tables.create_table(user, "guests")
     browser.click("New item")
+    user.see("Expiry")
     browser.fill("main input", "ann")
     browser.fill("textarea", '{"visits": 1}')
     user.change("Create", "newest", "Create")
@@ -187,7 +186,7 @@ def browse(test, user, cluster):
     for number in range(60):
         cluster.node(1).ask("PUT", f"/api/v1/tables/rooms/items/room-{number:02}?consistency=strong", b"{}")
     user.open("tables/rooms")
-    user.browser.click("Next 50")
+    user.browser.click("Next page")
     user.see("room-59")
     for key in "/room-1\r":  # the key / moves the cursor to the search field of the page
         user.browser.command("Input.dispatchKeyEvent", type="keyDown", key=key, text=key)
@@ -269,10 +268,9 @@ def use_tokens(test, pictures):
     browser.click("Use it")
     user.see("There are no tables yet")
     browser.click("Editing")
-    browser.fill("[name=table]", "t")
-    browser.click("Create")
-    user.see("This table has no items yet")
+    console_tables.create_table(user, "t")
     browser.click("New item")
+    user.see("Expiry")
     browser.fill("main input", "k")
     browser.click("Create")
     user.see("newest")

@@ -5,11 +5,12 @@ import json
 from operations.console_tables import text_of
 from harness.dynamo import Caller, definition, wait_for_api
 from harness.dynamo_values import index
+from harness.hands import Pointer
 
 ARTIST, DIGITS = "<i>Nina</i>", "1234567890123456789012345678901234567"
 # Each attribute with its typed value and its text in the console.
 ATTRIBUTES = {
-    "artist": ({"S": ARTIST}, f'"{ARTIST}"'), "track": ({"N": "0"}, "0"), "cover": ({"B": "AP8="}, "base64(AP8=)"),
+    "artist": ({"S": ARTIST}, ARTIST), "track": ({"N": "0"}, "0"), "cover": ({"B": "AP8="}, "base64(AP8=)"),
     "list": ({"L": [{"BOOL": False}, {"NULL": True}, {"M": {"S": {"S": "\u202e"}}}]},
              r'[false, null, {"S": "\u202e"}]'),
     "numbers": ({"NS": [DIGITS]}, f"set({DIGITS})"), "strings": ({"SS": ["a"]}, 'set("a")'),
@@ -19,8 +20,20 @@ ITEM = {name: value for name, (value, _) in ATTRIBUTES.items()}
 
 
 def rows_of(user, part):
-    return user.browser.evaluate(
-        f"[...document.querySelectorAll('{part} tr')].map((row) => [...row.cells].map((cell) => cell.innerText))")
+    return user.browser.evaluate(f"[...document.querySelectorAll('{part} tr')]"
+                                 ".map((row) => [...row.cells].map((cell) => cell.innerText.trim()))")
+
+
+def columns_of(user):
+    return rows_of(user, ".sheet thead")[0]
+
+
+def see_column(user, name, texts):
+    """Fails unless the results come to have exactly these texts in a column, in this order."""
+    user.browser.wait_for(f"""document.querySelector(".tally") && ((head, ...rows) => JSON.stringify(rows.map((row) =>
+        row[head.indexOf({json.dumps(name)})])) === JSON.stringify({json.dumps(texts)}))(
+        ...[...document.querySelectorAll(".sheet tr")].map((row) => [...row.cells].map((cell) => cell.textContent)))""",
+                          f"{texts} in the column {name}")
 
 
 def controls(user):
@@ -53,7 +66,7 @@ def use_table(test, user):
     user.see("Transactions: ")
     user.see("Partition keys", "top")
     user.open("tables/songs")
-    user.see("TTL by the attribute due")
+    user.see("TTL attribute\ndue")
     test.checks.expect("Delete table" not in controls(user), "a protected table offers no deletion")
     trace = caller.attempt("UpdateTable", {"TableName": "songs", "DeletionProtectionEnabled": False})
     user.open(f"traces/{trace.header('X-Trace-ID')}")
@@ -68,14 +81,13 @@ def use_table(test, user):
 
 def list_items(test, user):
     user.open("tables")
-    user.see("DynamoDB table with the key artist (S) and track (N)")
+    user.see("1 index, TTL by due, protected from deletion")
     user.browser.click("songs")
-    user.see("Other attributes", "dynamodb-items")
-    user.browser.click("Next 50")
+    user.see("50 items returned", "dynamodb-items")
+    user.browser.click("Next page")
     user.see("Previous page")
-    rows = [row[:3] for row in rows_of(user, "main")]
-    test.checks.expect(rows == [["artist", "track", "Other attributes"],
-                                *([ARTIST, track, f'{{"plays": {DIGITS}}}'] for track in ("50", "51"))],
+    wanted = [["artist", "track", "plays"], [ARTIST, "50", DIGITS], [ARTIST, "51", DIGITS]]
+    test.checks.expect(rows_of(user, "main") == wanted,
                        "the items of a DynamoDB table are listed page by page, by their key attributes")
     user.browser.click("Previous page")
 
@@ -85,6 +97,8 @@ def open_item(test, user):
     user.see("newest", "dynamodb-item")
     wanted = [[name, *value, text] for name, (value, text) in ATTRIBUTES.items()]
     test.checks.expect(sorted(rows_of(user, "[aria-label=Item] tbody")) == sorted(wanted), "all ten types are readable")
+    Pointer(user.browser).press("DynamoDB JSON")
+    user.see('"BOOL"')
     typed = json.loads(user.browser.evaluate("document.querySelector('pre').textContent"))
     test.checks.expect((text_of(user, "h1"), typed, controls(user)) == (f"{ARTIST} · 0", ITEM, ["Edit", "Delete"]),
                        "an item has its key as the heading, and its typed JSON")
@@ -94,7 +108,7 @@ def find(user, *values):
     user.browser.wait_for("document.querySelector('[name=key0]') !== null", "the form of a Query")
     for place, value in enumerate(values):
         user.browser.fill(f"[name=key{place}]", value)
-    user.browser.click("Find")
+    user.browser.click("Query")
 
 
 def query(test, user):
@@ -102,11 +116,11 @@ def query(test, user):
     user.see("plays (N)", "dynamodb-indexes")
     user.browser.click("by-plays")
     find(user, DIGITS)
-    user.browser.click("Next 50")
+    user.browser.click("Next page")
     user.see("Previous page", "dynamodb-query")
     test.checks.expect(len(rows_of(user, "main tbody")) == 1, "a Query of an index has 51 items on two pages")
     user.open("tables/songs")
-    user.see("Last change")
+    user.see("50 items returned")
     find(user, ARTIST, "7")
     user.browser.wait_for("document.querySelectorAll('main tbody tr').length === 1", "the item with this key")
     user.browser.click("7")
@@ -124,9 +138,12 @@ def run_statements(test, user):
     run(f"UPDATE songs SET stars = 3 WHERE artist = '{ARTIST}' AND track = 51", "Done.")
     run("SELECT track, stars FROM songs", "Next page")
     user.browser.click("Next page")
-    user.see('"track": 51', "dynamodb-statement")
-    test.checks.expect(rows_of(user, "main tbody") == [['{"track": 50}'], ['{"stars": 3, "track": 51}']],
-                       "statements change items, and list them page by page")
+    user.see("2 items", "dynamodb-statement")
+    test.checks.expect(rows_of(user, "main") == [["track", "stars"], ["50", ""], ["51", "3"]],
+                       "statements change items, and list them page by page, with their number")
+    run("SELECT * FROM songs WHERE stars = 3", "1 item")
+    user.browser.click("51")
+    user.see(f"{ARTIST} · 51")
 
 
 def edit(test, user, caller):
@@ -138,7 +155,7 @@ def edit(test, user, caller):
 
     key = {"artist": ITEM["artist"], "track": {"N": "7"}}
     user.browser.click("Edit")
-    user.browser.fill("textarea", json.dumps({**key, "plays": {"N": "1"}}))
+    user.browser.fill("textarea", json.dumps({"artist": ARTIST, "track": 7, "plays": 1}))
     set_elsewhere("plays", "2")
     user.browser.click("Save")
     user.see("Somebody else has changed", "dynamodb-edit")
@@ -152,7 +169,7 @@ def edit(test, user, caller):
     user.see("Deleted.")
     user.open("tables/songs/new")
     user.see("Create")
-    user.browser.fill("textarea", json.dumps(key))
+    user.browser.fill("textarea", json.dumps({"artist": ARTIST, "track": 7}))
     user.browser.click("Create")
-    user.see("DynamoDB JSON")
+    user.see(f"{ARTIST} · 7")
     test.checks.expect(stored() == key, "an item is deleted and created")

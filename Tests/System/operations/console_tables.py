@@ -6,6 +6,7 @@ from contextlib import suppress
 
 from harness.browser import PageFailure
 from harness.checks import CheckFailed
+from harness.hands import Pointer
 
 TABLE = "/api/v1/tables/people"
 LARGE = 2**60  # JavaScript cannot tell the numbers after this one apart
@@ -26,6 +27,14 @@ def submit(user, button, **fields):
     for name, value in fields.items():
         user.browser.fill(f"[name={name}]", str(value))
     user.browser.click(button)
+
+
+def create_table(user, name):
+    """Creates a native table. Requires the list of tables, and that editing is on."""
+    user.browser.click("New table")
+    Pointer(user.browser).press("Native table")
+    submit(user, "Create table", table=name)
+    user.see("This table has no items yet")
 
 
 def see_people(user, numbers):
@@ -83,6 +92,12 @@ def keep_expiry(test, user):
     user.see("Expires at 2400-06")
     edit("p001")
     test.checks.expect(expiry_after("Save", "p001") is None, "an edit does not apply the table's TTL")
+    compact = f'{{"city":"Rome","id":{LARGE + 4},"price":1.10}}'
+    ask(user, "PUT", f"{TABLE}/items/p004?ttl=none", compact)
+    edit("p004")
+    expiry_after("Save", "p004")
+    test.checks.expect(compact.encode() in user.node.ask("GET", f"{TABLE}/items/p004").body,
+                       "an edit keeps the spelling of numbers, and adds no white space")
     edit("p002")
     ask(user, "POST", f"{TABLE}/items/p002/touch?expires_at={LATER}")
     user.browser.click("Save")
@@ -111,16 +126,17 @@ def use_index(test, user):
     browser.click("Cancel")
     browser.click("Editing")  # a query is a POST, but needs no editing
     browser.click("Query")
-    submit(user, "Find", equals1=1)
+    submit(user, "Query", equals1=1)
     user.see("Give a value for /city")
-    submit(user, "Find", equals0="", equals1="", prefix="Ro")
+    submit(user, "Query", equals0="", equals1="", prefix="Ro")
     see_people(user, range(0, 100, 2))
-    browser.click("Next 50")
+    browser.click("Next page")
     see_people(user, range(100, 110, 2))
-    submit(user, "Find", equals0="Rome", prefix="", lower="gt", to=LARGE + 8, reverse="true",
+    submit(user, "Query", equals0="Rome", prefix="", lower="gt", to=LARGE + 8, reverse="true",
            filter=f"/id ne {LARGE + 6}", **{"from": LARGE})
     see_people(user, [8, 4, 2])
     user.see("Range of /id", "query")
+    test.checks.expect(text_of(user, "thead").split()[:3] == ["Key", "city", "id"], "indexed fields come first")
     for label in ("Editing", "Indexes", "Delete", "Delete index"):
         browser.click(label)
     user.see("This table has no indexes")
@@ -130,23 +146,25 @@ def use_index(test, user):
 def list_items(test, user):
     user.browser.click("Items")
     user.see("2400-06", "items")
-    shown = json.loads(text_of(user, "tr:nth-child(2) td.value"))
-    test.checks.expect(shown == ask(user, "GET", TABLE + "/items/p001")["item"], "a list shows values with all digits")
-    for link, first in (("Next 50", 50), ("Next 50", 100), ("Previous page", 50), ("Previous page", 0)):
+    shown = [text_of(user, f"tbody tr:nth-child(2) td:nth-child({column})") for column in (1, 2, 3, 5)]
+    test.checks.expect(shown == ["p001", "Oslo", str(LARGE + 1), '[{"a": "}]"}]'],
+                       f"a list shows attributes as columns, with all digits: {shown}")
+    for link, first in (("Next page", 50), ("Next page", 100), ("Previous page", 50), ("Previous page", 0)):
         user.browser.click(link)
         see_people(user, range(110)[first:first + 50])
-    submit(user, "Find", filter="(/id eq 1))")
+    submit(user, "Scan", filter="(/id eq 1))")
     user.see("a ) has no (")
-    submit(user, "Find", prefix="p10", filter='/city eq "Oslo"', fields="/city")
+    submit(user, "Scan", prefix="p10", filter='/city eq "Oslo"', fields="/city")
     see_people(user, range(101, 110, 2))
-    test.checks.expect(text_of(user, "td.value") == '{"city": "Oslo"}', "a list is paged, filtered and cut to fields")
+    test.checks.expect(text_of(user, "thead").split() == ["Key", "city", "Last", "change"],
+                       "a list is paged, filtered and cut to fields")
+    test.checks.expect(text_of(user, ".tally") == "5 items returned of 10 examined", "it counts the examined items")
 
 
 def use_limited_token(test, user):
     """Requires the list of tables, with a token for all of them and editing on."""
     browser = user.browser
-    submit(user, "Create", table="salaries")
-    user.see("This table has no items yet")
+    create_table(user, "salaries")
     browser.click("Sign out")
     with suppress(PageFailure):  # the reload can interrupt one evaluation
         user.see("This node needs an access token")
@@ -157,7 +175,7 @@ def use_limited_token(test, user):
     browser.click("Use it")
     user.see("There are no tables yet")
     browser.click("Editing")
-    submit(user, "Create", table="shop-carts")
+    create_table(user, "shop-carts")
     browser.click("New item")
     user.see("Expiry")
     browser.fill("main input", "k")
