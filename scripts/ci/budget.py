@@ -46,7 +46,7 @@ COSTS: dict[str, Cost] = {
     "request-cost": Cost(5, 1),
     "package-test": Cost(4, 0.5),
     "check-openapi": Cost(3, 1),
-    "console": Cost(3, 0.7),
+    "console": Cost(4, 0.7),
     "check-tracing": Cost(2, 1),
     "old-directories": Cost(1, 0.6),
     "restore": Cost(0.4, 0.5),

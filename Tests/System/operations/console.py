@@ -3,6 +3,8 @@
 The user creates a table, edits an item, meets a conflict, opens a trace, finds the node that is down, and sees which
 nodes hold an item. Contents that look like markup must stay text, no request may leave the node from which the page was
 loaded, and the browser must not report that a rule of the page's policy was broken.
+
+That is the case `operator`. In the case `developer`, the user works with DynamoDB tables, with tokens and TLS.
 """
 
 import hashlib
@@ -12,14 +14,19 @@ import time
 from urllib.parse import quote
 
 from operations import console_changes
+from operations import console_developer
 from operations import console_dynamodb
+from operations import console_editor
 from operations import console_history
 from operations import console_metrics
+from operations import console_search
 from operations import console_tables
+from operations import console_triggers
 from harness.browser import Browser, PageFailure
 from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.http_client import request
+from harness.local_database import LocalDatabase
 from harness.node import PATIENT, Node
 from harness.node_queries import count_of
 
@@ -70,6 +77,27 @@ def run(test):
     pictures = os.path.abspath(test.values.pictures) if test.values.pictures else ""
     if pictures:
         os.makedirs(pictures, exist_ok=True)
+    if test.wants("operator"):
+        operate(test, pictures)
+    if test.wants("developer"):
+        develop(test, pictures)
+
+
+def develop(test, pictures):
+    cluster = LocalDatabase(f"{test.folder}/shop", has_tokens=True, has_tls=True, sampler=None,
+                            flags=["--heartbeat-interval-ms", "1000"])
+    test.at_end(cluster.end)
+    cluster.start()
+    user = User(test, cluster.first, pictures, ["--ignore-certificate-errors"])
+    trigger = console_developer.follow_orders(test, user, cluster)
+    console_search.search(test, user, cluster)
+    console_editor.edit(test, user, cluster)
+    console_triggers.list_changes(test, user, cluster)
+    console_triggers.repair(test, user, cluster, trigger)
+    test.checks.expect(not user.browser.complaints, f"the browser reports no error: {user.browser.complaints}")
+
+
+def operate(test, pictures):
     cluster = Cluster(test.folder, flags=PATIENT)
     test.at_end(cluster.end)
     cluster.start_all()

@@ -1,0 +1,104 @@
+"""The part of the console's test that lists changes, and in which a trigger fails, gives up a batch and stops."""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+from typing import TYPE_CHECKING
+
+from harness.checks import wait_until
+from harness.dynamo_values import item
+from harness.local_database import LocalDatabase
+from harness.node import CONTROL
+from harness.tables import call
+from harness.triggers import HANDLERS, Trigger, lambda_command
+from operations.console_dynamodb import controls, rows_of
+from operations.console_tables import text_of
+
+if TYPE_CHECKING:
+    from harness.runner import TestRun
+    from operations.console import User
+
+
+def repair(test: TestRun, user: User, cluster: LocalDatabase, trigger: Trigger) -> None:
+    """Requires that editing is on, and that the trigger gives a batch up after some retries."""
+    cluster.call("PutItem", "shop-orders", Item=item(id="o60", n=60, fault="raise"))
+    user.open("tables")
+    user.see("Triggers of shop-orders", "kinds")
+    user.browser.click("shop-orders.triggers")
+    user.see("keep their positions and saved batches in this table", "trigger-table")
+    test.checks.expect("Delete table" not in controls(user), "the table of a trigger is marked, and offers no deletion")
+    user.browser.click("triggers of shop-orders")
+    user.see("running", "triggers")
+    user.browser.click("mailer")
+    user.see("Resend them")
+    test.checks.expect(trigger.saved()[0]["id"] in text_of(user, ".batches"), "a saved batch is listed")
+    trigger.runners[-1].stop()
+    user.see("stopped")
+    for number in 61, 62:
+        cluster.call("PutItem", "shop-orders", Item=item(id="o61", n=number, fault="raise"))
+    target = "/api/v1/tables/shop-orders/stream/changes?key=o61"
+    wait_until(lambda: len(user.node.ask("GET", target).json()["changes"]) == 2, "the stream has both changes")
+    trigger.launch()
+    user.see("times in a row")
+    user.browser.wait_for("document.querySelector('.legend')?.innerText.includes('mailer')", "the trigger's charts")
+    user.see("failing", "trigger")
+    error = text_of(user, ".notice.bad")
+    test.checks.expect("no address" in error and "o61" in error, f"a failing trigger shows its error and item: {error}")
+    trigger.correct_handler()
+    resend(user, cluster, trigger)
+    user.see("The trigger has no batch that it has given up")
+    test.checks.expect(60 in trigger.handled(), "the command of the page resends the saved batch")
+    follow_batch(test, user)
+    show_loop(test, user)
+
+
+def follow_batch(test: TestRun, user: User) -> None:
+    """Requires that one batch had both changes of the item o61."""
+    user.open("tables/shop-orders/items/o61")
+    user.browser.click("Trace")
+    user.see("2 records")
+    user.browser.evaluate("scrollTo(0, document.body.scrollHeight)")
+    user.see("Trigger: mailer", "batch-trace")
+    trace = user.browser.evaluate("location.hash")
+    user.browser.click("Trace of this batch")
+    user.see("Traces of its writes")
+    writes = user.browser.evaluate("[...document.querySelectorAll('.step small a')].map((link) => link.hash)")
+    test.checks.expect(len(writes) == 2 and trace in writes, "a batch and its two writes link to each other")
+
+
+def show_loop(test: TestRun, user: User) -> None:
+    """The test writes the state itself, because a real loop would have to run for a while."""
+    state = call(user.node, "GET", "shop-orders.triggers/items/trigger%2Fmailer").json()["item"]
+    state |= {"takeover_seconds": 3600, "failures_in_row": 0, "loop_rounds": 20, "loop_key": "o07"}
+    call(user.node, "PUT", "shop-orders.triggers/items/trigger%2Fecho?consistency=strong", state)
+    user.open("tables/shop-orders/triggers/echo")
+    user.see("looping")
+    test.checks.expect("20 invocations in a row have each caused the next, last on the item o07"
+                       in text_of(user, "main"), "a loop is shown with its item")
+
+
+def list_changes(test: TestRun, user: User, cluster: LocalDatabase) -> None:
+    user.open("tables/readings/changes")
+    user.see("This table has no stream")
+    stream = {"StreamSpecification": {"StreamEnabled": True, "StreamViewType": "KEYS_ONLY"}}
+    cluster.create("visits", stream, page="S", day="N")
+    for count in range(27):
+        cluster.call("PutItem", "visits", Item=item(page="home", day=1, count=count))
+    cluster.call("DeleteItem", "visits", Key=item(page="home", day=1))
+    user.open("tables/visits/changes")
+    user.see("deleted")
+    user.browser.click("home/1")
+    user.see("There is no item with this key")
+    user.browser.click("Search earlier changes")
+    user.see("created")
+    events = [row[1] for row in rows_of(user, ".changes tbody")]
+    test.checks.expect(events == ["deleted", *["changed"] * 26, "created"],
+                       "a deleted item lists its changes page by page, also from a stream without images")
+
+
+def resend(user: User, cluster: LocalDatabase, trigger: Trigger) -> None:
+    program, *words, dashes, handler = shlex.split(text_of(user, ".command"))
+    assert (program, dashes, handler) == ("hedgehogctl", "--", "HANDLER")
+    subprocess.run([CONTROL, *words, *cluster.access_options, "--", *lambda_command("scripted.handler")], check=True,
+                   cwd=HANDLERS, env=cluster.environment | {"NOTES": str(trigger.notes)})
