@@ -25,7 +25,7 @@ class Area(Enum):
     SIMULATION = r"^(Tests/Simulation/|Sources/Model/PlantedFault)"
     STORAGE = r"^Sources/(Storage|CMemtable|CRecovery|CRocksDB|CTableFile|Model/Store)/"
     STREAMS = r"^Sources/(.*/Streams/|.*Trigger)"
-    TELEMETRY = (r"^(monitoring/|Sources/(CConsole|CProcess|Diagnosis|Observability|Telemetry|Workload"
+    TELEMETRY = (r"^(monitoring/|Sources/(CConsole|CProcess|Diagnosis|Observability|OTLPClient|Telemetry|Workload"
                  r"|HedgehogNode/(Health|Metrics))/)")
     TRANSACTIONS = r"^Sources/.*Transact"
     WIRE = r"^(Sources/Model/(Messages|Wire)|Tests/Fuzz)/"
