@@ -73,6 +73,15 @@ package struct JSONMembers {
         return name.withUTF8 { value(named: $0.span) }
     }
 
+    /// Empty unless the member is a string.
+    package func text(_ name: String) -> String { self[name].flatMap(jsonString) ?? "" }
+
+    /// Returns nil unless the member is a whole number that is not negative, and small enough to calculate with.
+    package func count(_ name: String) -> Int? {
+        let number: Int? = self[name].flatMap { Int(String(decoding: $0, as: UTF8.self)) }
+        return number.flatMap { (0..<1 << 50).contains($0) ? $0 : nil }
+    }
+
     func value(named wanted: Span<UInt8>) -> ArraySlice<UInt8>? {
         var found: Range<Int>?
         let bytes = text.span

@@ -18,6 +18,9 @@ package struct TableName: Hashable, Comparable, Sendable, CustomStringConvertibl
 
     private static let reservedPrefix = "..hedgehogdb."
 
+    /// The end of the name of the table in which the triggers of another table keep their state.
+    package static let triggersSuffix: String = ".triggers"
+
     /// Creates a name that no real table can have, by putting a reserved prefix before `text`. The table catalog is
     /// replicated to all members, so a member can share a value, such as its operation timeout, by storing it there
     /// under such a name. `text` may contain only characters that are valid in a table name.

@@ -23,10 +23,11 @@ package struct StreamRoutes {
         let query = exchange.context.query
         let limit = try query.limit(default: Self.standardLimit, maximum: StreamLimits.batchRecords)
         let cursor = try query.single("before").map(Self.cursor)
+        let hasKey: Bool = try query.single("key") != nil
         let answer = { [workers] (result: Result<ShardSearch.Found, ItemError>) in
             guard let found = exchange.unwrap(result) else { return }
             guard exchange.reserve(found.bytes) else { return exchange.fail(Failure(.noMemory)) }
-            exchange.answer(on: workers) { Self.json(of: found, in: table, view: stream.view) }
+            exchange.answer(on: workers) { Self.json(of: found, in: table, view: stream.view, hasKey: hasKey) }
         }
         guard let text = try query.single("key") else {
             guard cursor == nil else { throw Failure(.invalidParameter, "the parameter before needs a key") }
@@ -51,13 +52,15 @@ package struct StreamRoutes {
         return ShardSearch.Cursor(batchEnd: end, before: before)
     }
 
-    private static func json(of found: ShardSearch.Found, in table: TableState, view: TableStream.View) -> [UInt8] {
+    private static func json(
+        of found: ShardSearch.Found, in table: TableState, view: TableStream.View, hasKey: Bool
+    ) -> [UInt8] {
         JSONWriter.line { json in
             json.member("table", table.name.description)
             json.member("view", view.name)
             json.array("changes", found.records) { json, record in json.object { write(record, in: table, to: &$0) } }
-            guard let next = found.next else { return }
-            json.member("next", "\(next.batchEnd)-\(next.before)")
+            if let next = found.next { json.member("next", "\(next.batchEnd)-\(next.before)") }
+            guard found.next != nil || !hasKey else { return }
             if let reached = found.reachedMilliseconds { json.member("searched_back_to", reached.timestamp) }
         }
     }

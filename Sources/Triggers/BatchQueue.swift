@@ -1,3 +1,5 @@
+internal import Model
+
 /// The records of one shard that are read and not yet done, and the rule for what happens to them next. Records leave
 /// only at the front, so the first one is the shard's position.
 package struct BatchQueue: Sendable {
@@ -7,6 +9,7 @@ package struct BatchQueue: Sendable {
         package var maximumRetries: Int?
         package var maximumAgeSeconds: Int?
         package var halvesFailedBatches: Bool = false
+        package var looksForLoops: Bool = true
 
         package init() {}
     }
@@ -26,6 +29,7 @@ package struct BatchQueue: Sendable {
     private var records: [LambdaRecord] = []
     /// Divides the first records. A batch does not grow when it is repeated.
     private var batches: [Batch] = []
+    private var probe = LoopProbe()
 
     package init(_ policy: Policy) { self.policy = policy }
 
@@ -41,7 +45,10 @@ package struct BatchQueue: Sendable {
     /// Returns the first records, and what is to be done with them. Requires: there are records.
     package mutating func next(atSeconds now: Int) -> (step: Step, records: ArraySlice<LambdaRecord>) {
         precondition(!records.isEmpty, "an empty queue has no batch")
-        if batches.isEmpty { batches = [Batch(count: fittingCount)] }
+        if batches.isEmpty {
+            let rounds: [UInt8] = records.prefix(fittingCount).map { policy.looksForLoops ? $0.origin?.round ?? 0 : 0 }
+            batches = probe.divide(rounds, atSeconds: now).map { Batch(count: $0) }
+        }
         let batch: ArraySlice<LambdaRecord> = records.prefix(batches[0].count)
         if batches[0].failures > policy.maximumRetries ?? .max { return (.giveUpAfterRetries, batch) }
         let old: ArraySlice<LambdaRecord> = batch.prefix { now - $0.createdSeconds > policy.maximumAgeSeconds ?? .max }

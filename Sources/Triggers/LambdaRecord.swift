@@ -44,21 +44,25 @@ package struct LambdaRecord: Sendable {
 
     private static func write(identity: JSONMembers, to json: inout JSONWriter) {
         json.object {
-            $0.member("type", identity.string("Type"))
-            $0.member("principalId", identity.string("PrincipalId"))
+            $0.member("type", identity.text("Type"))
+            $0.member("principalId", identity.text("PrincipalId"))
         }
     }
 
     /// The time of the change, which is the start of its `eventID`.
     package var changedAtMilliseconds: UInt64 {
-        UInt64(JSONMembers(json[...]).string("eventID").prefix(12), radix: 16) ?? UInt64(createdSeconds) * 1_000
+        UInt64(JSONMembers(json[...]).text("eventID").prefix(12), radix: 16) ?? UInt64(createdSeconds) * 1_000
     }
 
-    /// The key as `hedgehogctl get` takes it, as far as a trigger's state keeps it.
+    /// The key as `hedgehogctl get` takes it. One that is too long for a trigger's state ends with three dots.
     package func keyText(in schema: KeySchema) -> String {
         let keys = JSONMembers(JSONMembers(json[...])["dynamodb"] ?? [])["Keys"] ?? []
         guard let attributes = try? AttributeMap(json: keys) else { return "" }
-        return String(decoding: schema.text(ofKeyIn: attributes).prefix(TriggerLimits.keyBytes), as: UTF8.self)
+        var text: [UInt8] = schema.text(ofKeyIn: attributes)
+        // A slash in the partition key makes the short form name another item.
+        if schema.key(parsing: text) != (try? schema.key(attributes)) { text = Array(keys) }
+        if text.count > TriggerLimits.keyBytes { text = Array(text.prefix(TriggerLimits.keyBytes - 3)) + "...".utf8 }
+        return String(decoding: text, as: UTF8.self)
     }
 
     package static func event(of records: ArraySlice<LambdaRecord>) -> [UInt8] {

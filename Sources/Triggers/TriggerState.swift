@@ -1,10 +1,11 @@
 internal import Base
 internal import Document
+internal import Model
 
 /// The item in which a runner keeps the position of its trigger, and reports to the nodes. It lies under the key
 /// `trigger/NAME` in the native table `TABLE.triggers`. Readers skip members that they do not know.
 package struct TriggerState: Equatable, Sendable {
-    package static let tableSuffix: String = ".triggers"
+    package static let tableSuffix: String = TableName.triggersSuffix
     package static let keyPrefix: String = "trigger/"
     private static let format: Int = 1
 
@@ -42,20 +43,20 @@ package struct TriggerState: Equatable, Sendable {
     package init?(json: ArraySlice<UInt8>) {
         let item = JSONMembers(json)
         guard item.count("trigger_format") == Self.format else { return nil }
-        position = item.string("position")
-        runner = item.string("runner")
+        position = item.text("position")
+        runner = item.text("runner")
         takeoverSeconds = item.count("takeover_seconds") ?? 0
         dueSeconds = item.count("due_at") ?? 0
         failuresInRow = item.count("failures_in_row") ?? 0
         records = item.count("records") ?? 0
         failures = item.count("failures") ?? 0
         savedBatches = item.count("saved_batches") ?? 0
-        lastError = item.string("last_error")
-        failingKey = item.string("failing_key")
+        lastError = item.text("last_error")
+        failingKey = item.text("failing_key")
         failingRecords = item.count("failing_records") ?? 0
         loopRounds = item.count("loop_rounds") ?? 0
-        loopKey = item.string("loop_key")
-        endedBy = item.string("ended_by")
+        loopKey = item.text("loop_key")
+        endedBy = item.text("ended_by")
         renewal = item.count("renewal") ?? 0
         reportedSeconds = item.count("reported_at") ?? 0
     }

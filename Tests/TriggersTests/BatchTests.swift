@@ -2,7 +2,8 @@ import Attributes
 import Base
 import Simulation
 import Testing
-import Triggers
+
+@testable import Triggers
 
 private func sequence(_ number: Int) -> String { SequenceNumber(record: UInt64(number), shard: 0).text }
 
@@ -19,6 +20,15 @@ private func queue(of count: Int, padding: Int = 0, _ change: (inout BatchQueue.
 }
 
 struct BatchTests {
+    @Test func aProbeFollowsRisingRoundsAndOtherwisePauses() {
+        var probe = LoopProbe()
+        #expect(probe.divide([0, 0, 0], atSeconds: 0) == [3])
+        #expect(probe.divide([0, 0, 1, 1, 0], atSeconds: 0) == [2, 1, 2])
+        #expect(probe.divide([2, 1], atSeconds: 1) == [1, 1])
+        #expect(probe.divide([0, 1, 2], atSeconds: 9) == [3])
+        #expect(probe.divide([0, 1], atSeconds: 10) == [1, 1])
+    }
+
     @Test func aLaneIsContinuedOnlyByLaterRecordsInOrder() throws {
         func page(_ numbers: Int...) throws -> [LambdaRecord] {
             try numbers.map { number in

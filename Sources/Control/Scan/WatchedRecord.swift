@@ -1,6 +1,6 @@
 internal import Attributes
 internal import Base
-package import Document
+internal import Document
 package import Model
 
 /// One record of a DynamoDB table's stream, as `watch` prints it.
@@ -29,8 +29,4 @@ package struct WatchedRecord {
         if let image, !keysOnly { line += Array("\t".utf8) + printableJSON(image) }
         return line + "\n".utf8
     }
-}
-
-extension JSONMembers {
-    package func text(_ name: String) -> String { self[name].flatMap(jsonString) ?? "" }
 }

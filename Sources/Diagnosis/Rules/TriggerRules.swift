@@ -74,15 +74,17 @@ struct TriggerRules {
         guard let rounds = metrics.gauge(.triggerLoopRounds, trigger), rounds > 0 else { return nil }
         let count: String = rounds < Double(UInt8.max) ? "\(rounds.whole)" : "at least \(rounds.whole)"
         let place: String = trouble.loopKey.map { ", last on the key \($0.withoutBackquotes)" } ?? ""
-        // A backquote would end the command. Without a key, it shows the changes of all items.
-        let key: String? = trouble.loopKey.flatMap { $0.contains("`") ? nil : $0 }
+        // A backquote would end the command, and a shortened key is another. Without one, all items are shown.
+        let key: String? = trouble.loopKey.flatMap { $0.contains("`") || $0.hasSuffix("...") ? nil : $0 }
         let changes = ShellCommand("hedgehogctl changes-of").operands([table(of: trigger), key].compactMap(\.self))
         return Finding(
             .warning, .triggerLoop, at: nil,
-            "the trigger \(trigger) runs in a loop: \(count) invocations in a row have each caused the next\(place)",
-            impact: "Its handler writes without end, and other changes of the table wait behind these.",
-            advice: "`\(changes)` shows what the loop writes. Restart the runner with a --filter that passes over "
-                + "those changes. If the loop is intended, add --allow-loops.")
+            "the trigger \(trigger) gets the changes of a loop: \(count) invocations in a row have each caused the next"
+                + place,
+            impact: "A handler writes without end, and other changes of the table wait behind these.",
+            advice: "`\(changes)` shows what the loop writes. If this trigger's handler answers those changes with a "
+                + "write, restart its runner with a --filter that passes over them. If the loop is intended, add "
+                + "--allow-loops to each runner that reports it.")
     }
 
     /// Only a runner keeps the count up to date.

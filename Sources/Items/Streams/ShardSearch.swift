@@ -127,7 +127,8 @@ extension ItemService {
         }.start(in: table, at: cursor)
     }
 
-    /// Finds the latest changes of a table, the newest first. The result has no cursor.
+    /// Finds the latest changes of a table, the newest first. The result has no cursor, and has
+    /// `reachedMilliseconds` only if older changes may be left.
     package func latestChanges(
         in table: TableState, limit: Int, trace: RequestTrace, completion: @escaping Completion<ShardSearch.Found>
     ) {
@@ -153,5 +154,8 @@ extension ShardSearch.Found {
         let all = shards.flatMap(\.records).filter { $0.entry.version >= earliest }
         records = Array(all.sorted { $0.entry.version > $1.entry.version }.prefix(limit))
         bytes = records.reduce(0) { $0 + $1.bytes }
+        if records.count < all.count || shards.contains(where: { $0.next != nil }) {
+            reachedMilliseconds = records.last?.entry.version.clock.milliseconds
+        }
     }
 }

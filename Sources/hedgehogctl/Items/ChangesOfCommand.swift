@@ -3,6 +3,7 @@ internal import Attributes
 internal import Base
 internal import Control
 internal import HTTPClient
+internal import Model
 internal import Recording
 
 struct ChangesOfCommand: ParsableCommand {
@@ -31,11 +32,18 @@ struct ChangesOfCommand: ParsableCommand {
 
     func run() throws {
         try server.run { session in
-            let changes: [ListedChange] = try search(session).reversed()
+            let (newestFirst, isCut) = try search(session)
+            let changes: [ListedChange] = newestFirst.reversed()
             let answer = JSONWriter.line {
                 $0.array("changes", changes) { json, change in json.raw { $0 += change.json } }
             }
             try session.show(answer, list: "changes") { text(of: changes).utf8 }
+            if isCut {
+                let remedy: String = changes.count < limit ? "give a key" : "raise --limit"
+                Output.complain("older changes may be left out; \(remedy) to see them")
+            } else if changes.isEmpty, let key {
+                try explain(key, session)
+            }
         }
     }
 
@@ -44,12 +52,25 @@ struct ChangesOfCommand: ParsableCommand {
         try since.map { try viewedTime($0, option: "--since").timestamp } ?? ""
     }
 
-    /// Returns the newest change first.
-    private func search(_ session: Session) throws -> [ListedChange] {
+    /// Says how the key was read. [Otherwise: a misspelled attribute looks as if nobody had changed the item.]
+    private func explain(_ key: String, _ session: Session) throws {
+        guard let schema = DynamoDefinition(try session.answer(to: .describe(place.table)).body)?.schema,
+            let stored = schema.key(parsing: Array(try typed(key, session).utf8))
+        else { return }
+        let attributes: AttributeMap = schema.attributes(at: stored.bytes, in: nil)
+        let parts: [String] = schema.attributes.map { attribute in
+            "\(attribute.name.shown) = " + KeySchema([attribute]).text(ofKeyIn: attributes)[...].shown
+        }
+        Output.complain("the key was read as " + printable(parts.joined(separator: ", ")))
+    }
+
+    /// Returns the newest change first, and whether the wanted time may have older ones.
+    private func search(_ session: Session) throws -> (changes: [ListedChange], isCut: Bool) {
         let earliest: String = try earliestTime()
         let wanted: String? = try key.map { try typed($0, session) }
         var changes: [ListedChange] = []
         var cursor: String?
+        var isCut: Bool = false
         repeat {
             var call = Call(.get, Call.tables + [place.table, "stream", "changes"])
             call.addParameter("key", wanted)
@@ -58,9 +79,10 @@ struct ChangesOfCommand: ParsableCommand {
             let page = JSONMembers(try session.answer(to: call).body[...])
             changes += page.elements("changes").map(ListedChange.init)
             let isPast: Bool = page["searched_back_to"] != nil && page.text("searched_back_to") < earliest
+            isCut = page["searched_back_to"] != nil && !isPast
             cursor = isPast ? nil : page["next"].flatMap(jsonString)
         } while cursor != nil && changes.count < limit
-        return changes.filter { $0.at >= earliest }
+        return (changes.filter { $0.at >= earliest }, isCut)
     }
 
     /// Gives the values of a key such as `{"id":"o17"}` the types of the table. Any other key stays as it is.

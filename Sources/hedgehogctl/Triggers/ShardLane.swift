@@ -98,7 +98,7 @@ final class ShardLane {
             return logFailure(error)
         }
         let (outcome, round) = handler.handle(batch) { permit.allowsHandlers(atMilliseconds: RunnerTime.steadyNow) }
-        if trigger.reportsLoops { note(round: round, of: batch[batch.startIndex]) }
+        if trigger.policy.looksForLoops { note(round: round, of: batch[batch.startIndex]) }
         switch outcome {
         case .handled(let ignored): lane.didDeliver(ignored: ignored.count, at: now)
         case .abandoned:
@@ -117,8 +117,9 @@ final class ShardLane {
     private func note(round: Int, of record: LambdaRecord) {
         guard lane.note(round: round, key: record.keyText(in: schema), at: now) else { return }
         trigger.name.log(
-            "warning: it runs in a loop: \(round) invocations in a row have each caused the next, now on the key "
-                + "\(record.keyText(in: schema)); add a --filter that passes over such changes, or --allow-loops")
+            "warning: it gets the changes of a loop: \(round) invocations in a row have each caused the next, now on "
+                + "the key \(record.keyText(in: schema)); if this handler writes them, add a --filter that passes over "
+                + "such changes, or --allow-loops")
     }
 
     private func save(_ records: ArraySlice<LambdaRecord>, reason: String) throws {

@@ -35,7 +35,6 @@ struct Trigger: Sendable {
     let timeoutSeconds: Int
     let takeoverSeconds: Int
     let takesItemFailures: Bool
-    let reportsLoops: Bool
     /// The runner's own token.
     let token: String?
     let tracer: InvocationTracer

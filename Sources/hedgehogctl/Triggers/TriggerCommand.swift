@@ -140,10 +140,11 @@ struct TriggerCommand: ParsableCommand {
         policy.maximumRetries = maxRetries == -1 ? nil : maxRetries
         policy.maximumAgeSeconds = maximumAgeSeconds
         policy.halvesFailedBatches = bisect
+        policy.looksForLoops = !allowLoops
         return Trigger(
             name: name, command: command, region: chosenRegion, filters: try filters(), policy: policy,
             windowSeconds: batchWindow ?? 0, timeoutSeconds: handlerTimeout ?? 30, takeoverSeconds: takeover ?? 15,
-            takesItemFailures: reportBatchItemFailures, reportsLoops: !allowLoops, token: token,
+            takesItemFailures: reportBatchItemFailures, token: token,
             tracer: InvocationTracer(name, environment: ChildProcess.ownEnvironment))
     }
 }

@@ -123,6 +123,16 @@ def test_slips_are_explained(cluster, name, arn):
     assert attempt(cluster.first, "GET", f"{name}/stream/changes?key=a&before={2**64 - 1}-0").status == 200
 
 
+def test_an_empty_or_incomplete_list_says_why(cluster, name, arn):
+    assert 'read as id = {"Id":"a"}' in cluster.command("changes-of", name, '{"Id":"a"}').err
+    for number in range(8):
+        cluster.call("PutItem", name, Item=item(id="large", n=number, text="x" * 200_000))
+    changes(cluster, name, 8, "large")
+    assert cluster.command("changes-of", name, "large").err == ""
+    assert "give a key" in cluster.command("changes-of", name).err
+    assert "raise --limit" in cluster.command("changes-of", name, "large", "--limit", "2").err
+
+
 def test_the_prefix_of_a_token_applies(fresh_cluster):
     secured = fresh_cluster(count=1, has_tokens=True)
     for table in ("shop-orders", "salaries"):

@@ -65,7 +65,15 @@ def test_a_loop_is_named_with_its_key(scene, name):
     assert finding["summary"].endswith("last on the key o17")
     assert f"`hedgehogctl changes-of {trigger.table} o17`" in finding["advice"]
     assert trigger.listed()[0]["status"] == "looping"
-    assert "it runs in a loop" in trigger.runners[0].text
+    assert "it gets the changes of a loop" in trigger.runners[0].text
+
+
+def test_a_loop_is_named_although_each_batch_has_changes_of_an_application(scene, tmp_path):
+    with trigger_on(scene.cluster, tmp_path) as trigger:
+        start_writing(trigger, "writing.forward_o17", trigger.table, OTEL_TRACES_SAMPLER="always_off")
+        put(trigger, 0, "o17")
+        (finding,) = poll_until(lambda: findings_of(trigger), "doctor names the loop")
+        assert finding["summary"].endswith("last on the key o17")
 
 
 @pytest.mark.parametrize("name", ["totals", "intended"])
