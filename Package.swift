@@ -281,8 +281,8 @@ let package = Package(
             name: "hedgehogctl",
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Observability", "Diagnosis",
-                "Compression", "Recording", "Importing", "Backups", "Reactor", "Authentication", "HTTPServer",
-                "HTTPClient", "OTLPClient", "Control", argumentParser,
+                "Workload", "Compression", "Recording", "Importing", "Backups", "Reactor", "Authentication",
+                "HTTPServer", "HTTPClient", "OTLPClient", "Control", argumentParser,
             ],
             swiftSettings: compositionSettings + notOptimized,
             linkerSettings: [.unsafeFlags(sharedFunctionsFlags, .when(platforms: [.linux], configuration: .release))]),

@@ -79,7 +79,7 @@ package struct Assessment: Sendable {
     /// Several members report the same fault in their own words. Each setting, change and trigger stands alone.
     private static func distinct(_ findings: [Finding]) -> [Finding] {
         let repeatable: [FindingCode?] = [
-            .unsafeSetting, .itemsLost, .workloadChanged, .triggerStopped, .triggerFailing, .triggerLoop,
+            .unsafeSetting, .itemsLost, .workloadChanged, .limitSet, .triggerStopped, .triggerFailing, .triggerLoop,
             .triggerBehind, .triggerGaveUp,
         ]
         var seen: Set<[String]> = []

@@ -66,6 +66,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
 
     // Mostly notices
     case itemsLost = "items_lost"
+    case limitSet = "limit_set"
     case expiryHeld = "expiry_held"
     case workloadChanged = "workload_changed"
     case triggerGaveUp = "trigger_gave_up"
@@ -140,7 +141,7 @@ extension Finding {
         case .triggerStopped: ("\(trigger) had stopped", [])
         case .triggerUnknown: ("the state of \(trigger) was unknown", [])
         case .triggerFailing: ("the handler of \(trigger) failed again and again", [])
-        case .triggerLoop: ("\(trigger) ran in a loop", [])
+        case .triggerLoop: ("\(trigger) got the changes of a loop", [])
         case .triggerBehind: ("\(trigger) was far behind", [])
         case .streamReaderBehind: ("a consumer of a stream was far behind", [])
         case .recovering: ("\(member) was recovering", backlog + [.errorLogged])
@@ -167,6 +168,7 @@ extension Finding {
         case .archiveNotThinned: ("the archive was not thinned", [])
         case .archiveLocal: ("the archive's --remote was a local folder", [])
         case .itemsLost: ("a table had lost most of its items", [])
+        case .limitSet: ("an operator had set a limit on traffic", [])
         case .expiryHeld: ("expiry was held\(place), because the time had leapt ahead", [])
         case .workloadChanged: ("the workload had changed\(place)", [])
         case .triggerGaveUp: ("\(trigger) had given up batches", [])

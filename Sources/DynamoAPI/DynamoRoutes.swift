@@ -34,12 +34,14 @@ package final class DynamoRoutes {
     let memory: ItemMemory
     private let access: AccessControl
     let lateWrites: LateWrites
+    private let limiter: TrafficLimiter
     let host: DynamoHost
 
     package init(
         _ items: ItemService, _ tables: TableLookup, _ access: AccessControl, _ lateWrites: LateWrites,
-        _ registry: MetricRegistry, changes: TableChanges, host: DynamoHost
+        _ registry: MetricRegistry, changes: TableChanges, limiter: TrafficLimiter, host: DynamoHost
     ) {
+        self.limiter = limiter
         self.changes = changes
         self.items = items
         self.tables = tables
@@ -167,7 +169,15 @@ package final class DynamoRoutes {
         }
         if case .failure = request { call.details.table = table(ofUnparsed: call) }
         call.schemas.request = try? request.get()
+        if limiter.hasLimits, case .success(let request) = request { return run(call, withinLimits: request) }
         do { try request.get().run(call) } catch { call.fail(error) }
+    }
+
+    private func run(_ call: DynamoCall, withinLimits request: any DynamoRequest) {
+        limiter.admit(call.exchange, tables: request.tables, isRepeated: true) { failure in
+            if let failure { return call.fail(failure) }
+            do throws(DynamoError) { try request.run(call) } catch { call.fail(error) }
+        }
     }
 
     /// Most mistakes end the parsing, and operators still need their table. The loop searches only the start of the
@@ -196,6 +206,8 @@ package final class DynamoRoutes {
         }
         if let failure = host.obstacle() ?? items.keySchemaRefusal.map(Failure.init) { throw failure }
         call.mayWrite = call.head.operation?.role == .write || request.writesByStatement
+        call.details.mayWrite = call.mayWrite
+        context.limiter = limiter
         if call.mayWrite { try lateWrites.check(exchange, isRepeated: true) }
     }
 }

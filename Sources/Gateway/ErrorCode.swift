@@ -28,6 +28,7 @@ package enum ErrorCode: String, CaseIterable {
     case itemNotFound = "item_not_found"
     case indexNotFound = "index_not_found"
     case memberNotFound = "member_not_found"
+    case limitNotFound = "limit_not_found"
     case tableExists = "table_exists"
     case tooManyTableNames = "too_many_table_names"
     case tooManyIndexes = "too_many_indexes"
@@ -39,6 +40,7 @@ package enum ErrorCode: String, CaseIterable {
     case changesGone = "changes_gone"
 
     // Error codes for valid requests that the node cannot carry out now.
+    case limited
     case overloaded
     case quorumNotReached = "quorum_not_reached"
     case operationTimeout = "operation_timeout"
@@ -56,7 +58,7 @@ package enum ErrorCode: String, CaseIterable {
         case .invalidRequest, .invalidParameter, .invalidTableName, .invalidKey, .invalidBody: .badRequest
         case .unauthenticated: .unauthorized
         case .forbidden: .forbidden
-        case .pathNotFound, .tableNotFound, .itemNotFound, .indexNotFound, .memberNotFound: .notFound
+        case .pathNotFound, .tableNotFound, .itemNotFound, .indexNotFound, .memberNotFound, .limitNotFound: .notFound
         case .methodNotAllowed: .methodNotAllowed
         case .requestTimeout: .requestTimeout
         case .lengthRequired: .lengthRequired
@@ -70,6 +72,7 @@ package enum ErrorCode: String, CaseIterable {
         case .tableExists, .tooManyTableNames, .tooManyIndexes, .tableNotEmpty, .wrongState, .incompatibleItem:
             .conflict
         case .changesGone: .gone
+        case .limited: .tooManyRequests
         case .preconditionFailed: .preconditionFailed
         case .idempotencyKeyReused: .unprocessableContent
         case .overloaded, .quorumNotReached, .operationTimeout, .diskFull, .storageUnavailable, .timeUnknown,

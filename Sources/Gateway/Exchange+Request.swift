@@ -13,6 +13,22 @@ extension Exchange: Caller {
         if work.pages > 0 { context.details.noteTombstones(total: context.notebook.deletedRows(of: context.ticket)) }
     }
 
+    package func mayGoOn(orElse resume: @escaping (ItemError?) -> Void) -> Bool {
+        context.limiter?.mayGoOn(self) { resume($0.map { .limited($0.message) }) } ?? true
+    }
+
+    /// Goes on when the operator's limits admit a request whose body decides which of them apply.
+    package func withinLimits(
+        tables: [TableName], writes: Bool, then proceed: @escaping () throws(Failure) -> Void
+    ) throws(Failure) {
+        context.details.mayWrite = writes
+        guard let limiter = context.limiter, limiter.hasLimits else { return try proceed() }
+        limiter.admit(self, tables: tables) { [self] failure in
+            if let failure { return fail(failure) }
+            do throws(Failure) { try proceed() } catch { fail(error) }
+        }
+    }
+
     /// Counts the stored item of a request for one key, which may be far larger than the request and its answer.
     package func countLargeItem(bytes: Int) {
         if bytes >= RequestWork.largeItemBytes { count(ItemWork(bytes: bytes)) }

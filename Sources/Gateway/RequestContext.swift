@@ -37,6 +37,8 @@ package final class RequestContext {
     var shed: ShedReason?
     /// The worker threads that parse a large body and compress a large answer; nil if the event loop does it.
     package var workers: WorkQueue?
+    /// Nil for a native request on one item, which is admitted by its head and has only one step.
+    package var limiter: TrafficLimiter?
     /// How many steps this request has begun, if it consists of many: the operations of a batch, or pages of items.
     private(set) var steps = 0
 
@@ -71,6 +73,11 @@ package final class RequestContext {
 
     /// Empty if the request names no table.
     package var tableName: String { table?.state.name.description ?? givenDetails?.table?.description ?? "" }
+
+    /// The duration without the waits for an operator's limits, which are no fault of the cluster.
+    func ownNanoseconds(until now: UInt64) -> UInt64 {
+        (now - arrivalNanoseconds).subtractingToZero(givenDetails?.limitUse?.waited(until: now) ?? 0)
+    }
 
     var hasNotes: Bool { givenTicket != nil }
 

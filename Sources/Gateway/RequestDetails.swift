@@ -24,10 +24,16 @@ package final class RequestDetails {
     /// These two outcomes of the DynamoDB API have no status of their own.
     package var isItemMissing: Bool = false
     package var hasFalseCondition: Bool = false
+    /// Nil unless the body decides it.
+    package var mayWrite: Bool?
+    var limitUse: LimitUse?
     var work: RequestWork = RequestWork()
     private var notedTombstones: Int = 0
     var fault: ExplainedRequest.Fault?
     private(set) var transaction: TransactionTraffic.Outcome?
+
+    /// Whether an operator's limit has kept the request from being served.
+    var isLimited: Bool { limitUse?.isUnserved ?? false }
 
     var isThrottled: Bool {
         fault?.code == ErrorCode.overloaded.rawValue || fault?.code == ErrorCode.contended.rawValue

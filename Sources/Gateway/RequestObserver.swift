@@ -7,6 +7,7 @@ package final class RequestObserver {
     package let traffic: TrafficSamples
     package let outcomes: ClientOutcomes
     private let explainer: RequestExplainer
+    private let limiter: TrafficLimiter
     private let metrics: HTTPMetrics
     private let log: NodeLog
     private let policy: AccessLog
@@ -18,10 +19,11 @@ package final class RequestObserver {
 
     package init(
         metrics: HTTPMetrics, log: NodeLog, spans: RequestSpans, policy: AccessLog, logsProbes: Bool,
-        explainer: RequestExplainer
+        explainer: RequestExplainer, limiter: TrafficLimiter
     ) {
         (self.metrics, self.log, self.spans, self.policy, self.logsProbes) = (metrics, log, spans, policy, logsProbes)
         self.explainer = explainer
+        self.limiter = limiter
         traffic = TrafficSamples(registry: explainer.registry)
         outcomes = ClientOutcomes(registry: explainer.registry) { EventLoop.monotonicNanoseconds() }
         slowNanoseconds = explainer.slowNanoseconds
@@ -39,8 +41,10 @@ package final class RequestObserver {
         if let shed = context.shed { metrics.countShed(shed) }
         guard !context.operation.isBetweenNodes else { return }
         let now = EventLoop.monotonicNanoseconds()
-        let duration = now - context.arrivalNanoseconds
-        let status = exchange.statusCode
+        let duration = context.ownNanoseconds(until: now)
+        // DynamoDB's API gives a limited transaction the status 500, which is no failure of the cluster.
+        let isLimited: Bool = context.givenDetails?.limitUse?.wasRefused ?? false
+        let status = isLimited ? Int(Status.tooManyRequests.code) : exchange.statusCode
         let isTimed = !context.operation.lastsAsLongAsItsData
         let isSlow = isTimed && duration > slowNanoseconds
         if isTimed, !context.route.isProbe { explainer.account(context, until: now, isSlow: isSlow) }
@@ -67,7 +71,7 @@ package final class RequestObserver {
         let isLogged = !isSilent && policy.admits(outcome, slowNanoseconds: slowNanoseconds, using: &random)
         if isLogged || context.span != nil {
             let record = AccessRecord(
-                exchange, context, durationNanoseconds: duration,
+                exchange, context, durationNanoseconds: now - context.arrivalNanoseconds,
                 wallNanoseconds: wallClock.nanoseconds(atMonotonic: now), spanID: spanID, showsKeys: spans.showsKeys)
             if let span = context.span { spans.end(span, exchange, record, explained, atNanoseconds: now) }
             if isLogged { log.access(record) }
@@ -85,10 +89,12 @@ package final class RequestObserver {
         let isThrottled = context.givenDetails?.isThrottled ?? false
         if isThrottled, exchange.statusCode == 400 { metrics.countThrottled(context.operation) }
         let bytes = exchange.outcome.requestBytes + exchange.outcome.responseBodyBytes
+        if let use = context.givenDetails?.limitUse { settle(use, of: exchange, bytes: bytes) }
         if exchange.isOfRunner, !isRefused, bytes < Self.pollBytes { return }
         traffic.note(exchange, context, bytes: bytes, chance: random.next(), at: now)
-        let duration = now - context.arrivalNanoseconds
-        let isLate = isSlow && duration / allowance(of: context, bytes: bytes) > slowNanoseconds
+        if context.givenDetails?.isLimited == true { return }
+        let isLate =
+            isSlow && context.ownNanoseconds(until: now) / allowance(of: context, bytes: bytes) > slowNanoseconds
         var isCounted: Bool = true
         if isRefused || explained != nil, let trouble = ClientTrouble(context, explained, isSlow: isLate) {
             outcomes.count(trouble, of: client(of: exchange, context, at: now))
@@ -99,6 +105,13 @@ package final class RequestObserver {
         }
         guard exchange.outcome.hasClientLeft || context.givenDetails?.mistake != nil else { return }
         countWasted(exchange, context, isCounted: isCounted, at: now)
+    }
+
+    @inline(never)
+    private func settle(_ use: LimitUse, of exchange: Exchange, bytes: Int) {
+        let work: RequestWork = exchange.context.details.work
+        limiter.settle(
+            use, work: Double(work.earlierUnits) + work.load(ofFinished: exchange, bytes: bytes, wasted: nil).work)
     }
 
     @inline(never)
@@ -130,6 +143,7 @@ package final class RequestObserver {
     private func fault(of exchange: Exchange) -> ExplainedRequest.Fault? {
         let context = exchange.context
         if context.route.isProbe, context.span == nil { return nil }
+        if context.givenDetails?.isLimited == true { return nil }
         if let fault = context.givenDetails?.fault { return fault }
         if exchange.outcome.wasCut, context.operation != .changes {
             return ExplainedRequest.Fault(code: "cut", message: context.failure ?? AccessRecord.cutMessage)

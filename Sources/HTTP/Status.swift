@@ -29,6 +29,7 @@ package struct Status: Sendable {
     package static let unsupportedMediaType = Status(415, "HTTP/1.1 415 Unsupported Media Type\r\n")
     package static let expectationFailed = Status(417, "HTTP/1.1 417 Expectation Failed\r\n")
     package static let unprocessableContent = Status(422, "HTTP/1.1 422 Unprocessable Content\r\n")
+    package static let tooManyRequests: Status = Status(429, "HTTP/1.1 429 Too Many Requests\r\n")
     package static let headTooLarge = Status(431, "HTTP/1.1 431 Request Header Fields Too Large\r\n")
     package static let internalServerError: Status = Status(500, "HTTP/1.1 500 Internal Server Error\r\n")
     package static let notImplemented = Status(501, "HTTP/1.1 501 Not Implemented\r\n")

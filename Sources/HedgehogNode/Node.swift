@@ -210,7 +210,7 @@ extension Node {
         if history.isEnabled { explainer.onExplained = { [history] in history.record($0) } }
         let observer = RequestObserver(
             metrics: metrics.http, log: log, spans: spans, policy: configuration.accessLog,
-            logsProbes: configuration.logsProbes, explainer: explainer)
+            logsProbes: configuration.logsProbes, explainer: explainer, limiter: services.limiter)
         let collector = EvidenceCollector(of: services, observer: observer, runs: runs, log: log)
         self.collector = collector
         let api = API(node: services, observer: observer, spans: spans, explainer: explainer, collector: collector)

@@ -45,13 +45,15 @@ final class NodeServices {
     private(set) lazy var triggers: TriggerWatch = TriggerWatch(member, history)
     let replacement: StoreReplacement
     let lateWrites: LateWrites
+    let limiter: TrafficLimiter
+    let limits: LimitKeeper
     lazy var settings: EffectiveSettings = EffectiveSettings(
         configuration, addresses: listeners.map(\.address), partitions: partitions)
     /// Whether the node was told to stop but still serves all requests, for the time of `--drain-delay`. Meanwhile it
     /// reports that it is not ready, so that load balancers send requests elsewhere.
     var isLeaving = false
     /// Whether the node is shutting down, and so refuses messages of peers and is not ready.
-    var isDraining = false { didSet { items.isDraining = isDraining } }
+    var isDraining = false { didSet { (items.isDraining, limiter.isDraining) = (isDraining, isDraining) } }
 
     /// The address on which this node listens for clients. If several are configured, this is the first of them.
     var address: SocketAddress { listeners[0].address }
@@ -80,6 +82,7 @@ final class NodeServices {
         workers = WorkQueue(loop: loop)
         computePool = ComputePool(loop: loop, mode: configuration.offload)
         lateWrites = LateWrites(loop: loop)
+        limiter = TrafficLimiter(loop: loop, lateWrites: lateWrites, registry: registry)
         let listeners = try Self.listen(on: configuration.bind, loop)
         self.listeners = listeners
         advertise = configuration.advertise ?? .address(listeners[0].address.dialable)
@@ -131,14 +134,17 @@ final class NodeServices {
         feeds = FeedRoutes(items, access, loop: loop)
         streamReaders = StreamReaders { [member] in member.isBootstrapped ? member.coordinator : nil }
         replacement = StoreReplacement(configuration, store: store, member: member, log: log)
-        connectTransport()
+        limits = LimitKeeper(member, store, limiter)
+        connectParts()
         if let refusal = startRefusal {
             close()
             throw StartError(refusal)
         }
     }
 
-    private func connectTransport() {
+    private func connectParts() {
+        limits.refresh()
+        recorder.onLimitsChange = { [weak limits] in limits?.refresh() }
         transport.nodeID = { [weak member] address in member?.members.first { $0.address == address }?.nodeID }
         transport.heartbeatHeaderLine = { [weak streamReaders] in streamReaders?.headerLine(to: $0) }
         guard let secret = configuration.compatibility.plainSecret else { return }

@@ -32,9 +32,11 @@ final class Service {
         let period = StreamReaders.tickMilliseconds
         let readers = services.streamReaders
         let triggers = services.triggers
-        readerTimer.start(afterMilliseconds: period, repeatMilliseconds: period) { [weak readers, weak triggers] in
+        readerTimer.start(afterMilliseconds: period, repeatMilliseconds: period) {
+            [weak readers, weak triggers, weak limits = services.limits] in
             readers?.tick()
             triggers?.tick()
+            limits?.refresh()
         }
         services.loop.addIterationHook { [weak notebook = services.notebook] in
             notebook?.stalls.observe(at: $0.endNanoseconds, busyNanoseconds: $0.busyNanoseconds)

@@ -21,6 +21,8 @@ package indirect enum ItemError: Error, Sendable {
     /// The time of a scan was over after it had found so many items.
     case scanTooLong(items: Int, timeoutMilliseconds: UInt64)
     case noMemory
+    /// An operator's limit has stopped the request. The text names the limit.
+    case limited(String)
     case tableNotCreated(TableName, Catalog.CreateError)
     case noIndex(String, TableName)
     case tooManyOptions(TableName)

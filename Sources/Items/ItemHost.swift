@@ -48,6 +48,9 @@ package protocol Caller: AnyObject {
     /// Notes that the cluster could not carry out a step, although the request as a whole may succeed.
     func stepFailed(_ error: ItemError)
     func count(_ work: ItemWork)
+    /// Returns true if the operator's limits let the next step begin at once. Otherwise `resume` is called later, with
+    /// an error if the request must end, and also if the client is gone.
+    func mayGoOn(orElse resume: @escaping (ItemError?) -> Void) -> Bool
 
     /// Takes memory from the node's total for requests in flight, and returns false if the request must wait for it.
     func reserve(_ bytes: Int) -> Bool

@@ -70,7 +70,16 @@ package final class Pager {
         releasePage()
         if timed == .reading, let deliveredAt { deadline += now - deliveredAt }
         if timed == .eachPage { deadline = now + service.timeoutMilliseconds }
-        awaitTurn()
+        if !hasBegun || isWithinLimits() { awaitTurn() }
+    }
+
+    /// If it returns false, the page is read later. That wait does not count towards the timeout.
+    private func isWithinLimits() -> Bool {
+        note(nil)
+        return caller.mayGoOn { [self, since = now] error in
+            deadline += now - since
+            if let error { fail(error) } else { awaitTurn() }
+        }
     }
 
     package func close() {

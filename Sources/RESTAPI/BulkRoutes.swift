@@ -92,7 +92,10 @@ package struct BulkRoutes {
         let start = { (request: BatchRequest) throws(Failure) in
             exchange.context.details.item = request.operations.randomElement().map { (table, $0.key) }
             exchange.context.details.batchOperations = request.operations.count
-            try run(request, consistency, table, exchange)
+            let writes: Bool = request.operations.contains { $0.kind != .get }
+            try exchange.withinLimits(tables: [table.name], writes: writes) { () throws(Failure) in
+                try run(request, consistency, table, exchange)
+            }
         }
         guard exchange.head.method == .post else {
             return try start(BatchRequest(try BatchOperation.reads(in: exchange.context.query)))

@@ -52,6 +52,7 @@ final class ImportRun {
     private var (hasMoreLines, hasReadEnd) = (false, false)
     /// Whether a worker thread is reading rows from a part of the import's body now. Until it has finished, no further
     /// part is read.
+    private var awaitsLimits: Bool = false
     private var isReading = false
     /// Rows that were parsed from the import's request body and wait to be written to the table. A row waits while too
     /// many are being written, or an earlier row with the same key, so that the last one wins.
@@ -119,13 +120,29 @@ final class ImportRun {
     private func proceed() {
         guard exchange.isOpen, !isReading else { return }
         if obstacle == nil {
-            while hasRoom, let next = rows.first, !running.contains(next.key) { saveRows() }
+            while hasRoom, let next = rows.first, !running.contains(next.key) {
+                guard isWithinLimits() else { return }
+                saveRows()
+            }
             guard rows.isEmpty, hasRoom else { return }
             let isPartDue = arrived.count >= Limits.partBytes || running.isEmpty && !arrived.isEmpty
             if isPartDue || hasMoreLines || hasWholeBody && !hasReadEnd { return readRows() }
             if !hasWholeBody { return resumeBody() }
         }
         if running.isEmpty { end() }
+    }
+
+    /// If it returns false, the next rows are saved when the operator's limits have room.
+    private func isWithinLimits() -> Bool {
+        guard !awaitsLimits else { return false }
+        awaitsLimits = !exchange.mayGoOn { [self] error in
+            awaitsLimits = false
+            guard exchange.isOpen, obstacle == nil else { return }
+            if let error { return stop(Failure(error)) }
+            saveRows()
+            proceed()
+        }
+        return !awaitsLimits
     }
 
     /// While memory is short, an import saves one part at a time.

@@ -48,6 +48,7 @@ extension RouteDefinition {
         if entry.requestFields.contains("Idempotency-Key") {
             failures += [.preconditionFailed, .unprocessableContent, .notImplemented]
         }
+        if method.operation.isLimited(atRoute: template) { failures.append(.tooManyRequests) }
         return traits.contains(.needsCluster) ? failures + [.serviceUnavailable] : failures
     }
 }
@@ -143,7 +144,7 @@ extension JSONWriter {
                 $0.member(named: "\(status.code)") {
                     $0.object {
                         $0.member("description", "an error; its code says which")
-                        if status == .serviceUnavailable { $0.headers(["Retry-After"]) }
+                        if status == .serviceUnavailable || status == .tooManyRequests { $0.headers(["Retry-After"]) }
                         $0.content(of: "#/components/schemas/Error")
                     }
                 }

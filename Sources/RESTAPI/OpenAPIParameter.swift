@@ -78,6 +78,12 @@ struct OpenAPIParameter {
             Self(
                 description: "The requests to list; by default the failed and the slow ones.",
                 schema: #"{"type":"string","enum":["failed","slow","running","invalid","abandoned"]}"#)
+        case "limit_id": Self(description: "The id of a limit on traffic.", example: "3fa2c1")
+        case "client": Self(description: "The name of a token.")
+        case "host": Self(description: "The IP address of a client.")
+        case "agent": Self(description: "The start of a User-Agent, with or without its version.")
+        case "operation": Self(description: "The name of an operation, such as Scan or put_item.")
+        case "writes": Self(description: "Only requests that may write.", schema: flag)
         case "confirm": Self(description: "The name of the table once more; required if it has items.")
         case "trace_id": Self(description: "The X-Trace-ID of an answer.")
         case "request_id": Self(description: "The X-Request-ID of an answer.")

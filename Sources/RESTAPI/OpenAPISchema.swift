@@ -24,6 +24,9 @@ enum OpenAPISchema: String, CaseIterable {
     case changes = "Changes"
     case streamChanges = "StreamChanges"
     case invocations = "Invocations"
+    case newLimit = "NewLimit"
+    case limits = "Limits"
+    case limitChange = "LimitChange"
     case newNode = "NewNode"
     case memberChange = "MemberChange"
     case plan = "ChangePlan"
@@ -75,6 +78,9 @@ enum OpenAPISchema: String, CaseIterable {
         case .item: #"{"age":41,"visits":0}"#
         case .streamChanges: #"{"table":"orders","view":"NEW_AND_OLD_IMAGES","changes":[]}"#
         case .invocations: #"{"invocations":[]}"#
+        case .newLimit: #"{"client":"job","rate":5000,"seconds":60}"#
+        case .limits: #"{"limits":[],"traffic":[],"silent":[]}"#
+        case .limitChange: #"{"id":"3fa2c1","message":"the limit 3fa2c1 has ended","unconfirmed":[]}"#
         case .foundItem: #"{"key":"ann","item":{"age":41}}"#
         case .savedItem: #"{"key":"ann","message":"item saved"}"#
         case .patch: #"{"city":"Rome","street":null}"#
@@ -260,6 +266,35 @@ enum OpenAPISchema: String, CaseIterable {
             """
             {"type":"object","required":["invocations"],"properties":{"invocations":{"type":"array","maxItems":100,\
             "items":{"type":"object"}}}}
+            """
+        case .newLimit:
+            """
+            {"type":"object","required":["rate"],"properties":{"client":{"type":"string"},"host":{"type":"string"},\
+            "agent":{"type":"string","maxLength":15},"table":{"type":"string"},"operation":{"type":"string"},\
+            "writes":{"type":"boolean"},"rate":{"type":"integer","minimum":0},\
+            "usual_rate":{"type":"integer","minimum":1},"seconds":{"type":"integer","minimum":1,"maximum":604800}},\
+            "additionalProperties":false}
+            """
+        case .limits:
+            """
+            {"type":"object","required":["limits","traffic","silent"],"properties":{"limits":{"type":"array",\
+            "items":{"type":"object","required":["id","text","delayed","refused","unconfirmed"],"properties":{\
+            "id":{"type":"string"},"text":{"type":"string"},"client":{"type":"string"},"host":{"type":"string"},\
+            "agent":{"type":"string"},"table":{"type":"string"},"operation":{"type":"string"},\
+            "writes":{"type":"boolean"},"rate":{"type":"integer"},"usual_rate":{"type":"integer"},\
+            "seconds":{"type":"integer"},"set_by":{"type":"string"},"until":{"type":"string"},\
+            "delayed":{"type":"integer"},"refused":{"type":"integer"},\
+            "unconfirmed":{"type":"array","items":{"type":"string"}}}}},\
+            "traffic":{"type":"array","items":{"type":"object","properties":{"node_id":{"type":"string"},\
+            "requests":{"type":"integer"},"work":{"type":"integer"},"all_work":{"type":"integer"},\
+            "clients":{"type":"array","items":{"type":"string"}}}}},\
+            "silent":{"type":"array","items":{"type":"object"}}}}
+            """
+        case .limitChange:
+            """
+            {"type":"object","required":["id","message","unconfirmed"],"properties":{"id":{"type":"string"},\
+            "message":{"type":"string"},"until":{"type":"string"},\
+            "unconfirmed":{"type":"array","items":{"type":"string"}}}}
             """
         case .newNode:
             """

@@ -33,8 +33,9 @@ package struct TransactionRoutes {
         } then: { request in
             exchange.context.hasUncheckedToken = request.token != nil
             do throws(Failure) {
-                try access.require(request.writes ? .write : .read, on: request.operations.map(\.table), exchange)
-                findTables(of: request, exchange)
+                let names: [TableName] = request.operations.map(\.table)
+                try access.require(request.writes ? .write : .read, on: names, exchange)
+                try exchange.withinLimits(tables: names, writes: request.writes) { findTables(of: request, exchange) }
             } catch {
                 exchange.fail(error)
             }

@@ -6,6 +6,7 @@ package final class ClusterEventRecorder: ClusterObserver {
     /// Called when the creation or deletion of a table is durable on this node, so that requests find new tables and no
     /// deleted ones. Set once, before the node takes part in the cluster.
     package var onTableChange: ((TableState) -> Void)?
+    package var onLimitsChange: (() -> Void)?
     /// Callbacks that begin the work for which the node needs the cluster record: the agreed list of members and
     /// replication settings. They are called once, in order, when the record becomes known.
     package var onBootstrapped: [(ClusterRecord) -> Void] = []
@@ -74,6 +75,7 @@ package final class ClusterEventRecorder: ClusterObserver {
     }
 
     package func tableChanged(_ state: TableState) {
+        if state.name == TableState.limits.name { onLimitsChange?() }
         guard !state.name.isReserved else { return }
         log.info(state.isDeleted ? "table deleted" : "table created", [
             LogField("table", .text(state.name.description)), LogField("generation", .integer(Int(state.generation))),

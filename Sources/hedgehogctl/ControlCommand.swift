@@ -58,6 +58,7 @@ struct ControlCommand: ParsableCommand {
                     DoctorCommand.self, HistoryCommand.self, PatternsCommand.self, TopCommand.self,
                     RequestsCommand.self, TraceCommand.self, BundleCommand.self, BundleMetricsCommand.self,
                 ]),
+            CommandGroup(name: "Limits", subcommands: [LimitCommand.self, ListLimitsCommand.self, UnlimitCommand.self]),
             CommandGroup(
                 name: "Backup",
                 subcommands: [BackupCommand.self, ArchiveCommand.self, VerifyCommand.self, RestoreCommand.self]),

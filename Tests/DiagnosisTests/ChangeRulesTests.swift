@@ -52,6 +52,7 @@ struct ChangeRulesTests {
         }
         #expect(scene.first.code == "high_load")
         #expect(scene.first.summary.hasSuffix("81 % of the work was Scan orders, from reports"))
+        #expect(scene.first.advice.contains("`hedgehogctl limit --client reports --to 10%` if its work can wait"))
     }
 
     @Test(

@@ -12,6 +12,15 @@ import Testing
         #expect(scene.first.summary == "the feature level is held at 6 by --max-feature-level on node-1 and node-3")
     }
 
+    @Test("Each limit is one notice, whichever members know it") func limits() {
+        let scene = Scene {
+            $0[1].condition.limits = ["3fa2c1": "the requests of job are refused"]
+            $0[2].condition.limits = ["3fa2c1": "the requests of job are refused", "90ab00": "the writes are refused"]
+        }
+        #expect(scene.lines == ["notice limit_set", "notice limit_set"])
+        #expect(scene.first.advice.contains("`hedgehogctl unlimit 3fa2c1`"))
+    }
+
     @Test("A logged error is a notice, and a symptom while its fault lasts") func loggedError() {
         var scene = Scene { $0[2].condition.loggedError = "store rejects writes" }
         #expect(scene.lines == ["notice error_logged node-2"])

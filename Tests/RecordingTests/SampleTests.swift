@@ -94,8 +94,9 @@ struct SampleTests {
         traffic.wasted = [WastedRequests(kind, count: 10, unanswered: 9, seconds: .max)]
         traffic.work = [WorkShare(pattern: "Scan t", client: "shop", work: 11)]
         // No sample has these fields. The node that is asked for a verdict adds the first, the second is no event,
-        // and the third is recorded as events.
-        #expect(equalFields(condition, NodeCondition()) == ["unconnectablePeers", "layout", "changes"])
+        // and the others are recorded as events.
+        let unrecorded = ["unconnectablePeers", "layout", "changes", "triggers", "limits"]
+        #expect(equalFields(condition, NodeCondition()) == unrecorded)
         #expect(equalFields(traffic, TrafficTally()) == [])
         #expect(equalFields(traffic.all, TrafficTally.Outcomes()) == [])
         for _ in 0..<2 { try run.sample(traffic: traffic, condition: condition) }

@@ -3,13 +3,13 @@
 import {dynamoForm} from "./dynamodb-form.js";
 import {dynamoSearch} from "./dynamodb-query.js";
 import {editor} from "./editor.js";
-import {confirm, element, problem, show} from "./element.js";
-import {plural} from "./format.js";
+import {confirm, element, problem, show, withCommands} from "./element.js";
+import {moment, plural} from "./format.js";
 import {showListing} from "./listing.js";
 import {nativeForm} from "./query-form.js";
 import {nativeSearch} from "./query.js";
 import {schemaList} from "./schema.js";
-import {path, read, send} from "./server.js";
+import {isLimited, path, read, send} from "./server.js";
 import {DYNAMO_TABS, NATIVE_TABS, tableHeading, trail} from "./trail.js";
 import {ownerOf, readTriggers} from "./trigger-state.js";
 
@@ -25,10 +25,19 @@ export async function showTable(place, {names: [name, indexName], query, entry})
     !owner && element("a", {class: "button", href: `#/tables/${path(name)}/new`}, "New item"),
     !isKept && element("button", {class: "danger", onclick: () => drop(entry, notice)}, "Delete table"));
   const {form, learn} = isDynamo ? dynamoForm(entry, index, query) : {form: nativeForm(entry, index, query)};
-  show(place, tableHeading(name, "Items", isDynamo ? DYNAMO_TABS : NATIVE_TABS, actions), notice, schemaList(entry),
-    form, list);
+  const limits = owner ? [] : await limitNotices(name);
+  show(place, tableHeading(name, "Items", isDynamo ? DYNAMO_TABS : NATIVE_TABS, actions), limits, notice,
+    schemaList(entry), form, list);
   const rows = await showListing(list, query, () => (isDynamo ? dynamoSearch : nativeSearch)(entry, index, query));
   learn?.(rows);
+}
+
+/** A limit that names no table applies to all. A token for some tables may not list limits. */
+async function limitNotices(table) {
+  const {limits} = isLimited() ? {limits: []} : await read("api/v1/debug/limits").catch(() => ({limits: []}));
+  return limits.filter((limit) => limit.until && (limit.table ?? table) === table).map((limit) =>
+    element("p", {class: "notice"}, `Until ${moment(limit.until)}, ${limit.text}. `,
+      withCommands(`\`hedgehogctl unlimit ${limit.id}\` ends this limit.`)));
 }
 
 const hasTriggers = (table) => readTriggers(table).then((triggers) => triggers.length > 0, () => true);

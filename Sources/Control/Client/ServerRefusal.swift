@@ -48,7 +48,8 @@ package struct ServerRefusal: Error, Equatable, CustomStringConvertible {
             description = printable("\(members["message"].flatMap(jsonString) ?? "") (\(exception))")
             return
         }
-        self.status = status
+        // Commands wait for an operator's limit as they do for an overloaded node.
+        self.status = status == 429 ? 503 : status
         guard let body = try? Body(decodingJSON: body) else {
             code = nil
             description = "status \(status) with a body that is not a HedgehogDB error; check for a proxy in between"

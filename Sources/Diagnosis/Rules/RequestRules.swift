@@ -1,3 +1,4 @@
+internal import Base
 internal import Observability
 
 /// Finds requests that fail or are slow. These rules need no known cause, so they catch faults that nobody has listed.
@@ -43,7 +44,8 @@ struct RequestRules {
             .warning, isOverload ? .overloaded : .requestsFailing, at: node, summary,
             impact: "Clients get errors or are throttled, and must try again.",
             advice: isOverload
-                ? "`hedgehogctl top --by throttled` names the keys and clients. Slow them down, or add capacity."
+                ? "`hedgehogctl top --by throttled` names the keys and clients. Slow a client down with "
+                    + "`hedgehogctl limit`, or add capacity."
                 : "`hedgehogctl requests --failed` shows the causes."
         ).naming("most as \(code)", magnitude: Double(count))
         // A quorum can fail by any member, even by one for which no request has waited.
@@ -65,6 +67,15 @@ struct RequestRules {
         return (summary(outcomes, "the requests of \(name)"), survey.traffic)
     }
 
+    /// At a peak of traffic the heaviest client is innocent, so the operator must judge that.
+    private var limitAdvice: String {
+        guard let client = survey.traffic.leadingShare?.client, !client.isEmpty else {
+            return "slow a client down with `hedgehogctl limit`"
+        }
+        let command: ShellCommand = "hedgehogctl limit --client \(client) --to 10%"
+        return "slow that client down with `\(command)` if its work can wait"
+    }
+
     private func load(behind cause: TrafficTally.Cause) -> Finding? {
         guard Self.phasesOfLoad.contains(cause.phase),
             let member = survey.members.first(where: { $0.node == cause.node }), member.isBusy, !member.isStalled
@@ -78,7 +89,7 @@ struct RequestRules {
             "the load makes requests wait: \(rate.whole) arrive in a second" + (origin.map { ", and " + $0 } ?? ""),
             impact: "Requests are slow." + (full.map { " " + $0.state } ?? ""),
             advice: "`hedgehogctl patterns` shows the requests with the most work, and `top --by work` their keys. "
-                + "Make them cheaper, slow them down, or \(full?.remedy ?? "add capacity")."
+                + "Make them cheaper, \(limitAdvice), or \(full?.remedy ?? "add capacity")."
         ).naming(origin, magnitude: Double(survey.traffic.all.slow))
     }
 }
@@ -87,12 +98,16 @@ extension TrafficTally {
     typealias Cause = (phase: String, node: String)
 
     var leadingWork: String? {
+        guard let (pattern, client, share) = leadingShare else { return nil }
+        return "\(share.percent) of the work was \(PatternWording.pattern(pattern, from: client))"
+    }
+
+    var leadingShare: (pattern: String, client: String, share: Double)? {
         var byPattern: [String: Int] = [:]
         for share in work ?? [] { byPattern[share.pattern, default: 0] &+= share.work }
         guard let (pattern, amount) = byPattern.filter({ !$0.key.isEmpty }).leading else { return nil }
         let client = work?.filter { $0.pattern == pattern }.max { $0.work < $1.work }?.client ?? ""
-        let share = amount.share(of: byPattern.values.reduce(0, &+))
-        return "\(share.percent) of the work was \(PatternWording.pattern(pattern, from: client))"
+        return (pattern, client, amount.share(of: byPattern.values.reduce(0, &+)))
     }
 
     var leadingCause: Cause? {

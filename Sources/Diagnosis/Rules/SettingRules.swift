@@ -1,3 +1,4 @@
+internal import Base
 internal import Observability
 
 /// Finds what an operator has set up wrongly, or must attend to soon.
@@ -15,7 +16,19 @@ struct SettingRules {
         findings += survey.members.flatMap(unsafeSettings)
         findings += survey.joined.compactMap(unsyncedStreams)
         findings += survey.joined.flatMap(idleOptions)
-        return findings
+        return findings + limits
+    }
+
+    private var limits: [Finding] {
+        let effects = survey.joined.reduce(into: [String: String]()) { effects, member in
+            effects.merge(member.condition.limits ?? [:]) { first, _ in first }
+        }
+        return effects.sorted { $0.key < $1.key }.map { id, effect in
+            Finding(
+                .notice, .limitSet, at: nil, "the limit \(id) is set: \(effect)",
+                impact: "Its requests wait for up to a second, or are refused. They count in no other finding.",
+                advice: "Once its cause is gone, `\(ShellCommand("hedgehogctl unlimit").operands([id]))` ends it.")
+        }
     }
 
     /// Names each member that differs from most others. A setting that its version lacks is no difference.

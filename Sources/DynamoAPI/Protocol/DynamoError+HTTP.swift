@@ -16,7 +16,7 @@ extension DynamoError {
         let kind: Kind =
             switch failure.code {
             case _ where failure.unavailable?.outcome == .unknown: .unknownOutcome
-            case .overloaded, .contended: .throttling
+            case .overloaded, .contended, .limited: .throttling
             case .forbidden: .accessDenied
             case .tableExists: .resourceInUse
             case .tooManyIndexes, .tooManyTableNames: .limitExceeded

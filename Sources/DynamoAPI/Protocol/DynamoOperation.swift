@@ -23,6 +23,9 @@ extension DynamoOperation {
         }
     }
 
+    /// Whether an operator's limit can apply to it.
+    package var isLimited: Bool { counterpart.isLimited(atRoute: route) }
+
     /// The name in logs and spans.
     var route: String { Self.routes[ordinal] }
 

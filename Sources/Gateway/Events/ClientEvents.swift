@@ -56,7 +56,7 @@ package final class ClientEvents {
         record(action, outcome, by: exchange, then: proceed)
     }
 
-    private static func client(of exchange: Exchange) -> String {
+    package static func client(of exchange: Exchange) -> String {
         guard let token = exchange.context.client else { return ClientName(exchange).text }
         return "\(token.name) at \(ClientName(peer: exchange.peer, userAgent: []).text)"
     }

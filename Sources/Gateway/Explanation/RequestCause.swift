@@ -68,6 +68,7 @@ package struct RequestCause: Sendable {
     private var activity: String {
         switch phase {
         case .client: "waiting for the client"
+        case .limit: "waiting for an operator's limit"
         case .key: "waiting for other writes of the same key"
         case .transaction: "waiting for \(awaitedTransaction ?? "a transaction")"
         case .stream: "waiting for the stream of the table to take earlier changes"

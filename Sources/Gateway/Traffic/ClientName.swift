@@ -1,12 +1,18 @@
 internal import Base
 internal import HTTP
-internal import HTTPServer
+package import HTTPServer
+internal import Workload
+
+extension Exchange {
+    /// Such as `shop at 10.0.0.7 (Boto3/1.45.8)`, as `top` shows it and `limit` takes it.
+    package var shownClient: String { (context.client.map { "\($0.name) at " } ?? "") + ClientName(self).text }
+}
 
 /// Names a client by what even a refused request has, such as `10.0.0.7 (Boto3/1.45.8)`: its host, and the start of
 /// its User-Agent.
 struct ClientName: Sendable {
     /// A string of this length needs no allocation.
-    private static let agentBytes: Int = 15
+    private static let agentBytes: Int = LimitScope.agentBytes
 
     private let peer: String
     private let agent: String
@@ -23,10 +29,9 @@ struct ClientName: Sendable {
         self.init(peer: exchange.peer, userAgent: userAgent)
     }
 
-    var text: String {
-        let host = String(peer[..<(peer.lastIndex(of: ":") ?? peer.endIndex)])
-        return agent.isEmpty ? host : "\(host) (\(Self.printable(agent)))"
-    }
+    var host: String { String(peer[..<(peer.lastIndex(of: ":") ?? peer.endIndex)]) }
+    var shownAgent: String { Self.printable(agent) }
+    var text: String { agent.isEmpty ? host : "\(host) (\(shownAgent))" }
 
     /// Returns a hash of the bytes from which the name is made.
     @inline(__always)

@@ -19,11 +19,16 @@ struct RequestWork {
     var isOfRange: Bool = false
     /// Whether earlier parts were taken.
     var isRest: Bool = false
+    var earlierUnits: Int = 0
 
     /// Returns the work so far, and begins the next part.
     mutating func take() -> RequestWork {
-        exchange(&self, with: RequestWork(furtherTests: furtherTests, isOfRange: isOfRange, isRest: true))
+        let rest = RequestWork(
+            furtherTests: furtherTests, isOfRange: isOfRange, isRest: true, earlierUnits: unitsOfAllParts)
+        return exchange(&self, with: rest)
     }
+
+    var unitsOfAllParts: Int { earlierUnits + units }
 
     /// The work of the rows alone.
     var units: Int {
@@ -45,12 +50,13 @@ struct RequestWork {
     func load(ofFinished exchange: Exchange, bytes: Int, wasted: WastedOutcome?) -> PatternLoad {
         let details = exchange.context.givenDetails
         var whole = self
-        if details?.refusal == nil, details?.mistake == nil { whole.addSingleItem(of: exchange) }
+        let isRefused: Bool = details?.refusal != nil || details?.isLimited == true
+        if !isRefused, details?.mistake == nil { whole.addSingleItem(of: exchange) }
         var load = whole.load
         load.requests = 1
         load.bytes = Double(bytes)
         load.work += Double(20 + bytes / 64)
-        if details?.refusal != nil {
+        if isRefused {
             load.refused = 1
         } else if details?.fault != nil {
             load.failed = 1

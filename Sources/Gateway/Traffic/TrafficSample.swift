@@ -23,6 +23,8 @@ package final class TrafficSample: Sendable {
     private let query: (index: String?, partition: [UInt8])?
     private let token: String?
     private let name: ClientName
+    private let isExemptFromLimits: Bool
+    private let mayWrite: Bool
 
     convenience init(finished exchange: Exchange, bytes: Int, weight: Double, at now: UInt64) {
         let wasted = WastedRequest(exchange, exchange.context)
@@ -45,7 +47,9 @@ package final class TrafficSample: Sendable {
         isCostly = load.work >= Double(RequestWork.costlyUnits)
         isThrottled = details?.isThrottled ?? false
         let isTimed = load.requests > 0 && !context.operation.lastsAsLongAsItsData
-        nanoseconds = isTimed ? now - context.arrivalNanoseconds : nil
+        nanoseconds = isTimed ? context.ownNanoseconds(until: now) : nil
+        isExemptFromLimits = !context.operation.isLimited(atRoute: context.route.template)
+        mayWrite = exchange.mayWrite
         table = details?.item?.table ?? context.table?.state
         key = details?.item?.key ?? context.keySegment.flatMap { Self.key(at: $0, of: exchange) }
         // A transaction that is refused before it begins has a fault, but no outcome.
@@ -92,6 +96,14 @@ package final class TrafficSample: Sendable {
 
     /// Such as `shop at 10.0.0.7 (Boto3/1.45.8)`: the token's name, the host, and the start of the User-Agent.
     var client: String { (token.map { "\($0) at " } ?? "") + name.text }
+
+    /// A request for several tables counts only for one of them.
+    func matches(_ scope: LimitScope) -> Bool {
+        let request = LimitedRequest(
+            token: token, host: name.host, agent: name.shownAgent, tables: [pattern.table],
+            operation: pattern.operation, writes: mayWrite)
+        return !isExemptFromLimits && !pattern.table.hasSuffix(TableName.triggersSuffix) && scope.matches(request)
+    }
 
     /// Returns nil if the request does not belong in that list.
     func subject(in list: TrafficReport.List) -> TrafficReport.Subject? {

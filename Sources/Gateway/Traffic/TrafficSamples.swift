@@ -93,7 +93,9 @@ package final class TrafficSamples {
         of details: RequestDetails, units: UInt64, hasClientLeft: Bool, chance: UInt64, at now: UInt64
     ) -> Double? {
         countItems(of: details.work)
-        if details.refusal != nil { return refused.weight(units: units, chance: chance, at: now) }
+        if details.refusal != nil || details.isLimited && !details.work.isRest {
+            return refused.weight(units: units, chance: chance, at: now)
+        }
         if details.isThrottled { return throttled.weight(units: units, chance: chance, at: now) }
         let cost = UInt64(details.work.units / RequestWork.costlyUnits)
         if details.remedies?.hasContradiction == true {

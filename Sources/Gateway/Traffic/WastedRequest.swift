@@ -27,7 +27,8 @@ package struct ClientMistake: Sendable {
         case .itemNotFound, .memberNotFound, .tableExists, .tooManyTableNames, .tooManyIndexes, .tableNotEmpty,
             .wrongState, .preconditionFailed, .changesGone, .unauthenticated, .forbidden, .bodyTooLarge,
             .requestTimeout, .overloaded, .quorumNotReached, .operationTimeout, .diskFull, .storageUnavailable,
-            .timeUnknown, .contended, .notReady, .indexBuilding, .memberUnavailable, .shuttingDown:
+            .timeUnknown, .contended, .notReady, .indexBuilding, .memberUnavailable, .shuttingDown, .limited,
+            .limitNotFound:
             return nil
         }
     }
@@ -47,7 +48,7 @@ struct WastedRequest {
     /// for a table.
     init?(_ exchange: Exchange, _ context: RequestContext) {
         let details = context.givenDetails
-        guard details?.fault == nil, details?.refusal == nil else { return nil }
+        guard details?.fault == nil, details?.refusal == nil, details?.isLimited != true else { return nil }
         if let mistake = details?.mistake {
             if mistake.isAboutMissingResource, context.operation.probesForResource { return nil }
             outcome = .invalid

@@ -22,6 +22,7 @@ final class API: RequestHandler {
     private let past: PastRoutes
     private let diagnosis: DiagnosisRoutes
     private let patterns: PatternRoutes
+    private let limits: LimitRoutes
     private let scrapes: ScrapeQueue
     private var random: IdentifierGenerator
     /// The query that was parsed last, with its text. Most clients repeat theirs, such as `consistency=strong`.
@@ -57,7 +58,7 @@ final class API: RequestHandler {
         indexes = IndexRoutes(node.items, lookup, tableChanges, node.workers)
         dynamo = DynamoRoutes(
             node.items, lookup, node.access, node.lateWrites, node.registry, changes: tableChanges,
-            host: node.dynamoHost)
+            limiter: node.limiter, host: node.dynamoHost)
         backups = BackupRoutes(
             member: member, items: node.items, tables: lookup, changes: tableChanges,
             metrics: node.recorder.coordinator)
@@ -78,6 +79,7 @@ final class API: RequestHandler {
         past = PastRoutes(node: node, relay: relay, showsKeys: spans.showsKeys)
         diagnosis = DiagnosisRoutes(node: node, relay: relay, collector: collector, past: past)
         patterns = PatternRoutes(relay: relay, past: past, workload: collector.workload)
+        limits = LimitRoutes(node: node, relay: relay, events: events, traffic: observer.traffic)
         scrapes = ScrapeQueue(node.registry, node.workers)
         var system = SystemRandomNumberGenerator()
         random = IdentifierGenerator(seededBy: &system)
@@ -141,12 +143,41 @@ final class API: RequestHandler {
             }
             let isCompressed = try exchange.isCompressed()
             if route.traits.contains(.needsCluster), !node.member.isBootstrapped { try requireMembership() }
-            if isCompressed, !streamsBody(of: exchange.head) { return unpackWithMemory(exchange, route) }
-            try dispatch(exchange, route)
+            if node.limiter.hasLimits {
+                dispatchWithinLimits(exchange, route, isCompressed: isCompressed)
+            } else {
+                try dispatch(exchange, route, isCompressed: isCompressed)
+            }
         } catch {
             node.access.countRefused(error)
             failUnlessOutdated(exchange, route, error)
         }
+    }
+
+    /// The body of a batch or a transaction decides which limits apply, so their handlers ask. An empty import cannot
+    /// wait, and does no work.
+    private func isLimitedByHead(_ exchange: Exchange, _ route: RouteMatch) -> Bool {
+        if route.known == .bulk(.batch) || route.known == .item(.transaction) { return false }
+        return !streamsBody(of: exchange.head) || exchange.head.framing != .none && exchange.head.framing != .length(0)
+    }
+
+    private func dispatchWithinLimits(_ exchange: Exchange, _ route: RouteMatch, isCompressed: Bool) {
+        let proceed = { [self] (failure: Failure?) in
+            if let failure { return failUnlessOutdated(exchange, route, failure) }
+            do throws(Failure) {
+                try dispatch(exchange, route, isCompressed: isCompressed)
+            } catch {
+                node.access.countRefused(error)
+                failUnlessOutdated(exchange, route, error)
+            }
+        }
+        if isLimitedByHead(exchange, route) { node.limiter.admit(exchange, then: proceed) } else { proceed(nil) }
+    }
+
+    @inline(__always)
+    private func dispatch(_ exchange: Exchange, _ route: RouteMatch, isCompressed: Bool) throws(Failure) {
+        if isCompressed, !streamsBody(of: exchange.head) { return unpackWithMemory(exchange, route) }
+        try dispatch(exchange, route)
     }
 
     /// A node that starts alone on an empty disk first waits briefly for former peers, and a restarted member for the
@@ -309,11 +340,12 @@ final class API: RequestHandler {
             try StreamRoutes(node.items, lookup, node.workers).listChanges(exchange, table: route.first)
         case .table(.invocations): try traces.keepInvocations(exchange, of: lookup.tableOfAnyAPI(route.first, exchange))
         case .index(.all): try indexes.list(exchange, table: route.first)
-        case .index(.one), .index(.query): try indexes.handle(exchange, table: route.first, name: route.second)
+        case .index(.one), .index(.query): try indexes.handle(limited(exchange), table: route.first, name: route.second)
         case .internal(let known): try dispatchInternal(exchange, known)
         case .node(let known): try dispatchNode(exchange, known, file: route.first)
         case .members(let known): try dispatchMembers(exchange, known, member: route.first)
         case .memberView(let view): try relay.relay(exchange, to: route.first, view)
+        case .limits(let known): try limits.handle(exchange, known, id: route.first)
         case .report(let known): try dispatchReport(exchange, known)
         case .debug(.evidence): diagnosis.answerEvidence(exchange)
         case .debug(.replicaNodes): try cluster.answerReplicaNodes(exchange)
@@ -324,17 +356,25 @@ final class API: RequestHandler {
         }
     }
 
+    /// Lets a handler ask the limiter, after it has parsed the body or between its steps.
+    private func limited(_ exchange: Exchange) -> Exchange {
+        exchange.context.limiter = node.limiter
+        return exchange
+    }
+
     private func dispatchItem(
         _ exchange: Exchange, _ known: Route.Item, table: Range<Int>, key: Range<Int>
     ) throws(Failure) {
         switch known {
         case .one, .increment: try items.handle(exchange, table: table, key: key)
         case .touch: try items.handle(exchange, table: table, key: key, touches: true)
-        case .transaction: try TransactionRoutes(node.items, lookup, node.access, node.itemMemory).handle(exchange)
+        case .transaction:
+            try TransactionRoutes(node.items, lookup, node.access, node.itemMemory).handle(limited(exchange))
         }
     }
 
     private func dispatchBulk(_ exchange: Exchange, _ known: Route.Bulk, table: Range<Int>) throws(Failure) {
+        let exchange: Exchange = limited(exchange)
         switch known {
         case .items where exchange.head.method == .post: try items.create(exchange, table: table)
         case .items where exchange.head.method == .delete: try bulk.deleteRange(exchange, table: table)

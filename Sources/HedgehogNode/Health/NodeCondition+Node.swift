@@ -1,6 +1,7 @@
 internal import Cluster
 internal import DynamoAPI
 internal import Gateway
+internal import Recording
 internal import Storage
 internal import TLS
 
@@ -34,6 +35,11 @@ extension NodeCondition {
         if let level = node.member.record?.level, level < .latest, allowed <= level { heldFeatureLevel = "\(level)" }
         readCluster(of: node.member)
         readStreams(of: node)
+        for entry in node.limits.entries {
+            let end: String = entry.limit.map { "until \(WrittenTime.timestamp($0.endMilliseconds)), " } ?? ""
+            let origin: String = entry.limit.map { "; set by " + $0.limit.setBy } ?? ""
+            limits = (limits ?? [:]).merging([entry.slot.id: end + entry.text + origin]) { $1 }
+        }
     }
 
     private mutating func readCluster(of member: ClusterNode) {

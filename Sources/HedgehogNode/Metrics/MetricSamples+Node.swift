@@ -160,6 +160,7 @@ extension MetricSamples {
         let readerLag = services.streamReaders.largestLag?.milliseconds ?? 0
         gauge(.streamReaderLag, value: Int64(min(readerLag, 1 << 40)) * 1_000_000)
         triggers(services.triggers)
+        gauge(.activeLimits, value: Int64(services.limiter.limits.count))
         gauge(.streamLogBytes, value: Int64(services.store.total(of: TableState.streams.id).bytes))
         gauge(.feedLogBytes, value: Int64(services.store.logBytes))
         gauge(.tables, value: Int64(services.tables.all.count))

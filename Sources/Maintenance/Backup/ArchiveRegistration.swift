@@ -30,14 +30,6 @@ extension Coordinator {
         let state = services.tables.catalog.registering(
             status, nowMilliseconds: services.time.milliseconds,
             writeID: UInt64(roster.selfIndex?.rawValue ?? 0) + 1)
-        let peers = roster.record.memberIndexes.filter { $0 != roster.selfIndex && roster.liveness(of: $0) == .alive }
-        let gathering = Gathering<PeerAnswer>(count: peers.count + 1) { completion($0[0]) }
-        services.tables.adopt(state) { gathering.set($0, at: 0) }
-        for (index, peer) in peers.enumerated() {
-            let timeout = services.replicaTimeoutMilliseconds
-            services.calls.call(peer, .writeTable(state), over: .writes, trace: .none, timeoutMilliseconds: timeout) {
-                _ in gathering.set(.stored, at: index + 1)
-            }
-        }
+        publish(state) { own, _ in completion(own) }
     }
 }

@@ -78,6 +78,8 @@ package struct NodeCondition: Codable, Equatable, Sendable {
     package var changes: [WorkloadChange]?
     /// By the name `TABLE/NAME`. The history has them as events, and not in its samples.
     package var triggers: [String: TriggerTrouble]?
+    /// The effects of the operator's limits, by their ids. The history has them as events, and not in its samples.
+    package var limits: [String: String]?
     package var idleOptions: [IdleOption] = []
     package var unsafeSettings: [String] = []
 

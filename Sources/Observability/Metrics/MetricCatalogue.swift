@@ -6,7 +6,7 @@
 extension MetricFamily {
     package static let catalogue: [MetricFamily] =
         requests + connections + replication + hints + repair + coordinator + indexes + feed + dynamoDB + records
-        + transactionsAndBackups + archive + streams + triggers + health
+        + transactionsAndBackups + archive + streams + triggers + trafficLimits + health
         + members + eventLoop + storage + rocksDB + tracing + node + scrapes + process
 
     private static let requests = [

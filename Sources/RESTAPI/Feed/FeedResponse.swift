@@ -17,6 +17,7 @@ final class FeedResponse {
     /// How long a request that does not wait passes entries without changes for its client.
     private static let searchMilliseconds: UInt64 = 1_000
 
+    let client: String
     private let exchange: Exchange
     private let form: Form
     private let routes: FeedRoutes
@@ -29,7 +30,8 @@ final class FeedResponse {
     private var lagMicroseconds: UInt64 = 0
     private var grantedBytes: Int?
 
-    init(_ exchange: Exchange, _ query: FeedQuery, as form: Form, _ routes: FeedRoutes) {
+    init(_ exchange: Exchange, _ query: FeedQuery, as form: Form, of client: String, _ routes: FeedRoutes) {
+        self.client = client
         (self.exchange, self.query, self.form, self.routes) = (exchange, query, form, routes)
         timer = Timer(loop: routes.loop)
         (sentAt, readAt) = (routes.loop.nowMilliseconds, routes.loop.nowMilliseconds)
@@ -156,7 +158,7 @@ final class FeedResponse {
         exchange.onWritable = { [self] in if state == .blocked { read() } }
     }
 
-    private func fail(_ failure: Failure) {
+    func fail(_ failure: Failure) {
         let isBlocked = state == .blocked
         end()
         if isBlocked { exchange.cut() } else { routes.fail(exchange, failure, isStreaming: isStreaming) }

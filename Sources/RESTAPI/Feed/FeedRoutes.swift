@@ -7,6 +7,8 @@ package final class FeedRoutes {
     let access: AccessControl
     let loop: EventLoop
     private var readers: [TableID: TableReaders] = [:]
+    /// The oldest come first.
+    private var readersOfClients: [String: [FeedResponse]] = [:]
     private var isHooked: Bool = false
     /// The greatest lag of the last periods, by their numbers.
     private var lags: [UInt64: UInt64] = [:]
@@ -23,21 +25,34 @@ package final class FeedRoutes {
 
     package func handle(_ exchange: Exchange, _ table: TableState) throws(Failure) {
         let (query, form) = (try query(of: exchange, table), try FeedResponse.Form(exchange))
-        guard readerCount < Self.maximumReaders else {
-            throw Failure(.overloaded, "this node has \(Self.maximumReaders) readers of changes; use another one")
-        }
+        let client: String = exchange.shownClient
+        if readerCount >= Self.maximumReaders { try makeRoom(for: client) }
         if !isHooked { loop.addIterationHook { [weak self] _ in self?.wakeReaders() } }
         isHooked = true
-        let response = FeedResponse(exchange, query, as: form, self)
+        let response = FeedResponse(exchange, query, as: form, of: client, self)
+        readersOfClients[client, default: []].append(response)
         if readers[table.id] == nil { readers[table.id] = TableReaders(table.id, items, loop: loop) }
         readers[table.id]?.add(response)
         response.start()
     }
 
+    /// Ends the oldest reader of the client that has most. [Otherwise: one client leaks readers, and the polls of all
+    /// others fail.]
+    private func makeRoom(for client: String) throws(Failure) {
+        guard let (holder, held) = readersOfClients.max(by: { $0.value.count < $1.value.count }) else { return }
+        let state: String = "this node has \(Self.maximumReaders) readers of changes"
+        let own: Int = readersOfClients[client]?.count ?? 0
+        guard held.count > own + 1 else {
+            throw Failure(.overloaded, "\(state), and \(client) has \(own) of them; close some, or use another node")
+        }
+        held[0].fail(Failure(.overloaded, "\(state), and \(holder) had \(held.count); this one has made way"))
+    }
+
     /// Answers with an error. EventSource gives up for good on a 503, but connects again if a stream ends.
     package func fail(_ exchange: Exchange, _ failure: Failure, isStreaming: Bool = false) {
         if failure.code == .changesGone { goneCount += 1 }
-        guard isStreaming || failure.status == .serviceUnavailable && exchange.head.acceptsEvents else {
+        let isPassing: Bool = failure.status == .serviceUnavailable || failure.code == .limited
+        guard isStreaming || isPassing && exchange.head.acceptsEvents else {
             return exchange.fail(failure)
         }
         if !isStreaming { exchange.startEvents() }
@@ -47,6 +62,8 @@ package final class FeedRoutes {
     }
 
     func remove(_ response: FeedResponse, of table: TableID) {
+        readersOfClients[response.client]?.removeAll { $0 === response }
+        if readersOfClients[response.client]?.isEmpty == true { readersOfClients[response.client] = nil }
         readers[table]?.remove(response)
         if readers[table]?.count == 0 { readers[table] = nil }
     }

@@ -8,6 +8,7 @@ package enum Route: CaseIterable, Equatable, Sendable {
     case node(Node)
     case members(Members)
     case memberView(MemberView)
+    case limits(Limits)
     case report(Report)
     case debug(Debug)
     case past(PastView)
@@ -17,7 +18,7 @@ package enum Route: CaseIterable, Equatable, Sendable {
         Item.allCases.map(item), Bulk.allCases.map(bulk), Table.allCases.map(table), Index.allCases.map(index),
         Internal.allCases.map(`internal`), Node.allCases.map(node), Members.allCases.map(members),
         MemberView.allCases.map(memberView), Report.allCases.map(report), Debug.allCases.map(debug),
-        PastView.allCases.map(past),
+        PastView.allCases.map(past), Limits.allCases.map(limits),
     ].flatMap { $0 }
 
     /// Builds the definition anew. A request gets its facts from `RouteMatch` instead.
@@ -31,6 +32,7 @@ package enum Route: CaseIterable, Equatable, Sendable {
         case .node(let route): route.definition
         case .members(let route): route.definition
         case .memberView(let view): view.definition
+        case .limits(let route): route.definition
         case .report(let route): route.definition
         case .debug(let route): route.definition
         case .past(let view): view.definition
@@ -45,7 +47,7 @@ package enum Route: CaseIterable, Equatable, Sendable {
         case .index: "indexes"
         case .internal: "internal"
         case .node: "node"
-        case .members, .memberView: "cluster"
+        case .members, .memberView, .limits: "cluster"
         case .report, .debug, .past: "debug"
         }
     }

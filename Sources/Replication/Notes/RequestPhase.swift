@@ -6,6 +6,8 @@ package enum RequestPhase: String, CaseIterable, Sendable {
     case eventLoop = "event_loop"
     /// A write waits for room at its replicas, or a scan for its turn.
     case admission
+    /// An operator's limit holds the request back.
+    case limit
     /// A large answer waits until other clients have read theirs.
     case memory
     /// Other writes of the same key come first.

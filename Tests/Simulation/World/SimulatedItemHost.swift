@@ -52,6 +52,7 @@ final class PatientCaller: Caller {
 
     func stepFailed(_ error: ItemError) {}
     func count(_ work: ItemWork) {}
+    func mayGoOn(orElse resume: @escaping (ItemError?) -> Void) -> Bool { true }
     func beginStep() -> RequestTrace { trace }
 }
 

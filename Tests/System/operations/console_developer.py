@@ -18,6 +18,7 @@ from harness.local_database import BEARER, SHOP_TOKEN, LocalDatabase
 from harness.triggers import Trigger
 from operations.console_dynamodb import columns_of, see_column
 from operations.console_tables import text_of
+from operations.limits.steps import limit
 
 if TYPE_CHECKING:
     from harness.runner import TestRun
@@ -50,11 +51,18 @@ def follow_orders(test: TestRun, user: User, cluster: LocalDatabase) -> Trigger:
     user.browser.click("Use it")
     user.see("There are no tables yet")
     trigger = follow_order(test, user, cluster, Pointer(user.browser), "shop-orders")
+    see_limit(user, cluster, "shop-orders")
     read_only(test, without_pictures(user, user.width), cluster)
     sign_in(user, BEARER)
     follow_order(test, without_pictures(user, 390), cluster, Keyboard(user.browser), "narrow").end()
     user.browser.resize(user.width)
     return trigger
+
+
+def see_limit(user: User, cluster: LocalDatabase, table: str) -> None:
+    with limit(cluster, "--table", table, "--writes", "--stop") as identifier:
+        user.open(f"tables/{table}")
+        user.see(f"the writes on the table {table} are refused. hedgehogctl unlimit {identifier} ends this limit.")
 
 
 def without_pictures(user: User, width: int) -> User:

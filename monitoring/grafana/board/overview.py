@@ -362,6 +362,27 @@ def by_node(board):
         ),
     )
     board.add(
+        12,
+        7,
+        series(
+            "Limited requests",
+            "Requests per second that a limit of hedgehogctl limit has delayed or refused. They count in no other "
+            "panel of this row.",
+            "reqps",
+            per("outcome", rate("hedgehog_limited_requests_total", "{@}")),
+        ),
+    )
+    board.add(
+        12,
+        7,
+        series(
+            "Limits",
+            "The limits that each node enforces. hedgehogctl limits lists them.",
+            "short",
+            per("node_id", "hedgehog_limits{@}"),
+        ),
+    )
+    board.add(
         24,
         7,
         series(

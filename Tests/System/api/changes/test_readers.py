@@ -67,6 +67,21 @@ def test_too_many_readers_are_refused_until_some_disconnect(cluster, name):
     assert attempt(node, "GET", f"{name}/changes").status == 200
 
 
+def test_a_client_that_holds_all_places_makes_way_for_another(cluster, name):
+    make_feed(cluster.nodes, name)
+    node, leaking = cluster.next_node, ["User-Agent: leaking/1"]
+    wait_for_readers(node, 0)
+    with contextlib.ExitStack() as stack:
+        oldest = stack.enter_context(Reader(node, feed_path(name, wait=300), leaking))
+        wait_for_readers(node, 1)
+        for _ in range(MAXIMUM_READERS - 1):
+            stack.enter_context(Reader(node, feed_path(name, wait=300), leaking))
+        wait_for_readers(node, MAXIMUM_READERS)
+        assert "(leaking/1) has 256 of them" in attempt(node, "GET", f"{name}/changes", None, leaking).json()["error"]
+        assert attempt(node, "GET", f"{name}/changes").status == 200
+        assert refusal(oldest.begin()) == (503, "overloaded")
+
+
 def test_stalled_readers_are_paused_and_can_go_on(cluster, name):
     def sent():
         return metric(node, "hedgehog_feed_changes_total")

@@ -1,0 +1,109 @@
+internal import Base
+internal import Gateway
+internal import Maintenance
+internal import Storage
+internal import Workload
+
+/// Gives the limiter the limits of the catalog that are in force, and removes those that have ended. Loop thread only.
+final class LimitKeeper {
+    /// The limit of one slot. `limit` is nil if this version cannot read it.
+    struct Entry {
+        let slot: LimitSlot
+        let limit: ActiveLimit?
+        fileprivate var term: LimitTerm?
+        fileprivate var hasEnded: Bool = false
+
+        var text: String { limit?.limit.text ?? "this version cannot read it, so it has no effect" }
+    }
+
+    /// The id of a limit that was set or ended, and the members that have not confirmed that.
+    typealias Completion = (Result<(id: String, unconfirmed: [NodeID]), Failure>) -> Void
+
+    private let member: ClusterNode
+    private let store: Store
+    private let limiter: TrafficLimiter
+    private var known: [Entry] = []
+    /// The slots to which this node is writing.
+    private var claimed: Set<Int> = []
+
+    init(_ member: ClusterNode, _ store: Store, _ limiter: TrafficLimiter) {
+        self.member = member
+        self.store = store
+        self.limiter = limiter
+    }
+
+    var entries: [Entry] { known.filter { !$0.hasEnded } }
+
+    /// Must be called every second, and after each change of the catalog's limits.
+    func refresh() {
+        guard member.catalog.live(TableState.limits.id) != nil else { return }
+        let monotonic: UInt64 = EventLoop.monotonicNanoseconds() / 1_000_000
+        let now: UInt64 = member.clusterMilliseconds
+        let clocks = LimitTerm.Clocks(
+            monotonic: monotonic, cluster: now, isAgreed: member.isBootstrapped && member.clusterTime.isAgreed,
+            latestWrite: store.highestClock.milliseconds)
+        known = member.catalog.limitSlots.map { slot in known.first { $0.slot == slot } ?? entry(slot, monotonic) }
+        var running: [ActiveLimit] = []
+        for index in known.indices {
+            guard let limit = known[index].limit, let state = known[index].term?.state(at: clocks) else { continue }
+            if case .running(let left) = state {
+                limit.endMilliseconds = min(limit.endMilliseconds, now + left + 1_000)
+                running.append(limit)
+            }
+            known[index].hasEnded = state == .ended
+        }
+        limiter.enforce(running)
+        guard member.isBootstrapped else { return }
+        for entry in known where entry.hasEnded && !claimed.contains(entry.slot.number) {
+            publish(entry.slot.removal, in: entry.slot.number, as: entry.slot.id) { _ in }
+        }
+    }
+
+    private func entry(_ slot: LimitSlot, _ monotonic: UInt64) -> Entry {
+        guard let limit = TrafficLimit(decoding: slot.value) else { return Entry(slot: slot, limit: nil) }
+        let end: UInt64 = limit.startMilliseconds + UInt64(limit.seconds) * 1_000
+        return Entry(
+            slot: slot, limit: ActiveLimit(id: slot.id, limit, endMilliseconds: end, monotonic: monotonic),
+            term: LimitTerm(limit, monotonic: monotonic))
+    }
+
+    /// A limit replaces one with the same scope. Requires: this node is a member.
+    func set(_ limit: TrafficLimit, completion: @escaping Completion) throws(Failure) {
+        guard let record = member.record, let own = member.coordinator.services.roster.selfIndex else {
+            throw Failure(.notReady, "this node is no member now; ask another one")
+        }
+        guard record.level >= .origins else {
+            throw Failure(
+                .wrongState,
+                "limits need the feature level \(FeatureLevel.origins), and the cluster has \(record.level); "
+                    + "finish its upgrade")
+        }
+        if let problem = member.clockProblem { throw Failure(.timeUnknown, "\(problem); try again") }
+        let catalog: Catalog = member.catalog
+        let replaced: Int? = entries.first { $0.limit?.limit.scope == limit.scope }?.slot.number
+        guard let slot = replaced ?? catalog.freeLimitSlot(for: own, among: record.members.count, claimed: claimed)
+        else { throw Failure(.wrongState, "the cluster has \(LimitSlot.count) limits, the most allowed; end one") }
+        guard !claimed.contains(slot) else { throw Failure(.contended, "this limit is being changed; try again") }
+        let state = catalog.setting(limit: limit.encoded, in: slot, by: own, nowMilliseconds: limit.startMilliseconds)
+        publish(state, in: slot, as: Catalog([state]).limitSlots[0].id, completion: completion)
+    }
+
+    func end(_ entry: Entry, completion: @escaping Completion) {
+        publish(entry.slot.removal, in: entry.slot.number, as: entry.slot.id, completion: completion)
+    }
+
+    private func publish(_ state: TableState, in slot: Int, as id: String, completion: @escaping Completion) {
+        claimed.insert(slot)
+        let memberCount: Int = member.members.count
+        let own: [NodeID] = member.members.filter(\.isSelf).map(\.nodeID)
+        member.coordinator.publish(state) { [self] answer, others in
+            claimed.remove(slot)
+            let unconfirmed: [NodeID] = (answer == .stored ? [] : own) + others
+            guard unconfirmed.count < memberCount else {
+                let message = "no member has confirmed this; `hedgehogctl limits` shows whether it has taken effect"
+                return completion(.failure(Failure(.storageUnavailable, message)))
+            }
+            completion(.success((id, unconfirmed)))
+        }
+    }
+}

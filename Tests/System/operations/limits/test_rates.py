@@ -1,0 +1,69 @@
+"""A rate holds requests back, loses none, and counts as no fault of the cluster."""
+
+import json
+from concurrent.futures import ThreadPoolExecutor
+
+from harness.checks import wait_until
+from harness.control import put_all
+from harness.dynamo import client
+from harness.node_queries import count_of, metric
+from harness.tables import attempt, call
+from operations.limits.steps import limit, listed, set_limit
+
+
+def lines(count):
+    return "".join(json.dumps({"key": f"k{number}", "item": {}}) + "\n" for number in range(count)).encode()
+
+
+def test_boto3_loses_nothing_with_its_default_retries(cluster, name):
+    def write(resource, first):
+        with resource.Table(name).batch_writer() as writer:
+            for number in range(first, first + 50):
+                writer.put_item(Item={"id": f"k{number}"})
+
+    cluster.create(name, id="S")
+    resources = [client(cluster.first, cluster.credentials, authority=cluster.authority, kind="resource", retries=None)
+                 for _ in range(4)]
+    # A batch has the work of three quarters of a second, so that some wait and others are refused.
+    with limit(cluster, "--table", name, "--to", "10000") as identifier, ThreadPoolExecutor(4) as pool:
+        list(pool.map(write, resources, range(0, 200, 50)))
+        shown = listed(cluster)[identifier]
+    assert len(cluster.items("Scan", name, ConsistentRead=True)) == 200
+    assert shown["delayed"] > 0
+
+
+def test_a_limited_flood_is_no_fault_and_a_later_share_refers_to_the_first_traffic(fresh_cluster):
+    flooded = fresh_cluster(count=1)
+    with flooded.beside_wrk(connections=64):
+        done = flooded.command("limit", "--client", "127.0.0.1", "--table", "wrk", "--to", "0.01%")
+        assert "now matching: " in done.err
+        assert "hedgehogctl unlimit" in done.out
+        (first,) = listed(flooded).values()
+        wait_until(lambda: flooded.total("hedgehog_limited_requests_total", outcome="refused") > 100,
+                   "wrk is refused", 60)
+        assert metric(flooded.first, "hedgehog_http_responses_total", code="429") > 100
+        findings = json.loads(flooded.command("doctor", "--json").out)["findings"]
+        assert not {"overloaded", "requests_failing", "clients_refused"} & {each["code"] for each in findings}
+        set_limit(flooded, "--client", "127.0.0.1", "--table", "wrk", "--to", "50%")
+        (second,) = listed(flooded).values()
+        assert second["usual_rate"] >= first["usual_rate"] > 0
+        assert abs(2 * second["rate"] - second["usual_rate"]) <= 1
+
+
+def test_a_running_import_waits_between_its_parts_and_a_stop_ends_it(cluster, table):
+    with ThreadPoolExecutor(1) as pool, limit(cluster, "--table", table, "--operation", "import", "--to", "1000"):
+        running = pool.submit(attempt, cluster.first, "POST", f"{table}/import", lines(20_000))
+        wait_until(lambda: count_of(cluster.first, table)[0] > 0, "the import begins")
+        with limit(cluster, "--table", table, "--writes", "--stop") as identifier:
+            last = json.loads(running.result().body.splitlines()[-1])
+    assert (last["complete"], last["code"]) == (False, "limited")
+    assert identifier in last["error"]
+    assert count_of(cluster.first, table)[0] < 20_000
+
+
+def test_an_export_that_waits_between_its_pages_is_whole(cluster, table):
+    put_all(cluster.first, table, {f"k{number}": {} for number in range(3_000)})
+    with limit(cluster, "--table", table, "--to", "20000") as identifier:
+        exported = call(cluster.first, "GET", f"{table}/export?consistency=strong").body.splitlines()
+        assert listed(cluster)[identifier]["delayed"] == 1
+    assert sum(b'"key"' in line for line in exported) == 3_000

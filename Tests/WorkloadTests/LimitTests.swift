@@ -1,0 +1,120 @@
+import Base
+import Document
+import Testing
+
+@testable import Workload
+
+struct LimitTests {
+    private static let start: UInt64 = 1_000_000_000
+    private static let hour: UInt64 = 3_600_000
+
+    private func limit(_ json: String = #"{"table":"t","rate":5}"#) throws -> TrafficLimit {
+        try TrafficLimit(json: JSONMembers(ArraySlice(json.utf8)), startMilliseconds: Self.start, setBy: "ann")
+    }
+
+    private func request(agent: String = "Boto3/1.45.8", writes: Bool = true) -> LimitedRequest {
+        LimitedRequest(
+            token: "job", host: "[::1]", agent: agent, tables: ["a", "b"], operation: "PutItem", writes: writes)
+    }
+
+    private func clocks(after monotonic: UInt64, cluster: UInt64, isAgreed: Bool = true, latestWrite: UInt64 = 0)
+        -> LimitTerm.Clocks
+    {
+        LimitTerm.Clocks(monotonic: monotonic, cluster: cluster, isAgreed: isAgreed, latestWrite: latestWrite)
+    }
+
+    @Test(arguments: [
+        (#""client":"job""#, true), (#""client":"jo""#, false), (#""host":"::1""#, true), (#""host":"[::1]""#, true),
+        (#""agent":"Boto3""#, true), (#""agent":"Boto""#, false), (#""agent":"Boto3/1.45.8""#, true),
+        (#""table":"b""#, true), (#""table":"c""#, false), (#""operation":"Scan""#, false),
+        (#""client":"job","table":"c""#, false), (#""writes":true"#, true),
+    ])
+    func aRequestMatchesAllPartsOfAScope(parts: String, matches: Bool) throws {
+        #expect(try limit(#"{"rate":0,\#(parts)}"#).scope.matches(request()) == matches)
+        #expect(try !limit(#"{"rate":0,"writes":true}"#).scope.matches(request(writes: false)))
+    }
+
+    @Test(arguments: [
+        ("job", "the requests of job"), ("10.0.0.7", "the requests from 10.0.0.7"),
+        ("at at [::1] (wrk)", "the requests of at at [::1] (wrk)"),
+        ("10.0.0.7 (curl/8)", "the requests from 10.0.0.7 (curl/8)"),
+    ])
+    func aClientIsTakenAsItIsShown(shown: String, text: String) {
+        #expect(LimitScope(shownClient: shown).text == text)
+        #expect(LimitScope(shownClient: shown).problem == nil)
+    }
+
+    @Test(arguments: [
+        #"{"rate":1}"#, #"{"table":"t"}"#, #"{"table":"t","rate":-1}"#, #"{"table":"t","rate":1.5}"#,
+        #"{"table":"","rate":1}"#, #"{"table":1,"rate":1}"#, #"{"table":"t","writes":"yes","rate":1}"#,
+        #"{"table":"t","rate":1,"seconds":0}"#, #"{"table":"t","rate":1,"seconds":604801}"#,
+        #"{"host":"localhost","rate":1}"#, #"{"agent":"Boto3/1.45.8 md","rate":1}"#, #"{"client":"a`b","rate":1}"#,
+        #"{"table":"t","rate":1,"usual_rate":0}"#,
+    ])
+    func aLimitThatCannotBeMeantIsRefused(json: String) {
+        #expect(throws: TrafficLimit.Invalid.self) { try limit(json) }
+    }
+
+    @Test func aStoredLimitReadsBackAndNoOtherTextDoes() throws {
+        let given = try limit(#"{"client":"job","writes":true,"rate":500,"usual_rate":5000,"seconds":60}"#)
+        let stored = #"{"client":"job","writes":true,"rate":500,"usual_rate":5000,"seconds":60,"set_by":"ann","#
+        #expect(given.encoded == Array((stored + #""start":1000000000}"# + "\n").utf8))
+        #expect(TrafficLimit(decoding: given.encoded) == given)
+        #expect(TrafficLimit(decoding: Array((stored + #""start":1,"index":"by_day"}"#).utf8)) == nil)
+        for length in 0..<given.encoded.count - 1 {
+            #expect(TrafficLimit(decoding: Array(given.encoded.prefix(length))) == nil)
+        }
+    }
+
+    @Test func aLeapBackDoesNotProlongALimit() throws {
+        var term = LimitTerm(try limit(), monotonic: 0)
+        #expect(term.state(at: clocks(after: 0, cluster: Self.start + 600_000)) == .running(leftMilliseconds: 3_000_000))
+        #expect(term.state(at: clocks(after: 2_999_000, cluster: Self.start)) == .running(leftMilliseconds: 1_000))
+        #expect(term.state(at: clocks(after: 3_000_000, cluster: Self.start)) == .ended)
+    }
+
+    @Test func aRestartWithEarlierClocksDoesNotProlongALimit() throws {
+        var term = LimitTerm(try limit(), monotonic: 0)
+        let restart = clocks(after: 0, cluster: Self.start, latestWrite: Self.start + Self.hour - 5)
+        #expect(term.state(at: restart) == .running(leftMilliseconds: 5))
+        term = LimitTerm(try limit(), monotonic: 0)
+        let afterWrongClock = clocks(after: 0, cluster: Self.start, latestWrite: Self.start + 9 * Self.hour)
+        #expect(term.state(at: afterWrongClock) == .running(leftMilliseconds: Self.hour))
+        #expect(term.state(at: clocks(after: 1, cluster: Self.start - Self.hour)) == .ended)
+    }
+
+    @Test func oneWrongClockEndsNoLimitForTheOthers() throws {
+        var term = LimitTerm(try limit(), monotonic: 0)
+        #expect(term.state(at: clocks(after: 0, cluster: Self.start + 2 * Self.hour, isAgreed: false)) == .doubtful)
+        #expect(term.state(at: clocks(after: 0, cluster: Self.start)) == .running(leftMilliseconds: Self.hour))
+        #expect(term.state(at: clocks(after: 0, cluster: Self.start + 2 * Self.hour)) == .ended)
+    }
+
+    @Test(arguments: [(60.0, 1), (320, 64), (7_500, 8)])
+    func clientsGetTheirRate(work: Double, connections: Int) {
+        var allowance = WorkAllowance(rate: 10_000, at: 0)
+        var done = 0.0
+        for now in stride(from: UInt64(0), to: 100_000, by: 5) {
+            var advances: [Double] = []
+            while advances.count < connections, allowance.hasRoom(at: now) {
+                advances.append(allowance.takeAdvance(at: now))
+            }
+            for advance in advances {
+                allowance.charge(work - advance, at: now)
+                allowance.noteRequest(work: work)
+                done += work
+            }
+        }
+        #expect(abs(done / 1_000_000 - 1) < 0.02)
+    }
+
+    @Test func aDebtIsCappedAndAStopHasNoRoom() {
+        var allowance = WorkAllowance(rate: 100, at: 0)
+        allowance.charge(1e9, at: 0)
+        let (before, after) = (allowance.hasRoom(at: 2_999), allowance.hasRoom(at: 3_001))
+        #expect(!before && after)
+        var stop = WorkAllowance(rate: 0, at: 0)
+        let hasRoom = stop.hasRoom(at: 1_000_000)
+        #expect(!hasRoom)
+    }
+}
