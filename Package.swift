@@ -396,8 +396,8 @@ let package = Package(
             name: "HedgehogctlTests",
             dependencies: [
                 "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Observability", "Diagnosis",
-                "Compression", "Recording", "Importing", "Backups", "Reactor", "Authentication", "HTTPServer",
-                "HTTPClient", "OTLPClient", "Control", "hedgehogctl", argumentParser,
+                "Workload", "Compression", "Recording", "Importing", "Backups", "Reactor", "Authentication",
+                "HTTPServer", "HTTPClient", "OTLPClient", "Control", "hedgehogctl", argumentParser,
             ],
             swiftSettings: compositionSettings),
         .testTarget(

@@ -137,11 +137,13 @@ package final class DynamoRoutes {
     }
 
     /// The console cannot sign, so it shows its token. That opens only operations on items and their streams, and the
-    /// creation of a table. [Otherwise: it could turn the protection of a table off.]
+    /// creation of a table. [Otherwise: it could turn the protection of a table off.] An admin's token also opens the
+    /// changes of a table that end an incident, which `isOpenToBearers` tells from the others.
     private func bearer(of head: RequestHead) -> AccessToken? {
         guard let client = access.bearer(of: head), let operation = DynamoHead(head)?.operation else { return nil }
         let isOnItems = [.query, .scan, .putItem, .updateItem, .deleteItem, .executeStatement].contains(operation)
-        return isOnItems || operation.isOfStreams || operation == .createTable ? client : nil
+        let isCure: Bool = client.role == .admin && (operation == .updateTable || operation == .updateTimeToLive)
+        return isOnItems || isCure || operation.isOfStreams || operation == .createTable ? client : nil
     }
 
     private func note(_ signer: Signer, in call: DynamoCall) {
@@ -200,6 +202,9 @@ package final class DynamoRoutes {
         context.hasUncheckedToken = request.hasToken
         if let client = context.client, !tables.allSatisfy(call.mayUse) {
             try access.enforce(.tableForbidden(client), exchange)
+        }
+        if !request.isOpenToBearers, bearer(of: exchange.head) != nil {
+            try access.enforce(.signatureNeeded, exchange)
         }
         if request.writesByStatement, let client = context.client, client.role < .write {
             try access.enforce(.roleMissing(.write, client), exchange)

@@ -202,6 +202,15 @@ extension Failure {
         return failure
     }
 
+    package static var signatureNeeded: Failure {
+        var failure = Failure(
+            .forbidden,
+            "a token may only disable the TTL of a table, or create and delete its global indexes; sign any other "
+                + "change with a key")
+        failure.accessRefusal = .role
+        return failure
+    }
+
     package static func tableForbidden(_ client: AccessToken) -> Failure {
         let prefix = String(decoding: client.tablePrefix ?? [], as: UTF8.self)
         var failure = Failure(

@@ -46,7 +46,7 @@ final class NodeServices {
     let replacement: StoreReplacement
     let lateWrites: LateWrites
     let limiter: TrafficLimiter
-    let limits: LimitKeeper
+    private(set) lazy var limits: LimitKeeper = LimitKeeper(member, store, limiter)
     lazy var settings: EffectiveSettings = EffectiveSettings(
         configuration, addresses: listeners.map(\.address), partitions: partitions)
     /// Whether the node was told to stop but still serves all requests, for the time of `--drain-delay`. Meanwhile it
@@ -83,8 +83,7 @@ final class NodeServices {
         computePool = ComputePool(loop: loop, mode: configuration.offload)
         lateWrites = LateWrites(loop: loop)
         limiter = TrafficLimiter(loop: loop, lateWrites: lateWrites, registry: registry)
-        let listeners = try Self.listen(on: configuration.bind, loop)
-        self.listeners = listeners
+        listeners = try Self.listen(on: configuration.bind, loop)
         advertise = configuration.advertise ?? .address(listeners[0].address.dialable)
         recorder = ClusterEventRecorder(registry: registry, log: log, nodeID: configuration.nodeID)
         verifier = configuration.cluster.secret.map(MessageVerifier.init)
@@ -134,7 +133,6 @@ final class NodeServices {
         feeds = FeedRoutes(items, access, loop: loop)
         streamReaders = StreamReaders { [member] in member.isBootstrapped ? member.coordinator : nil }
         replacement = StoreReplacement(configuration, store: store, member: member, log: log)
-        limits = LimitKeeper(member, store, limiter)
         connectParts()
         if let refusal = startRefusal {
             close()

@@ -11,7 +11,7 @@ struct LimitSlotTests {
         return state
     }
 
-    @Test func membersThatDoNotHearEachOtherLoseNoLimit() throws {
+    @Test func membersThatAreCutOffFromEachOtherLoseNoLimit() throws {
         var merged = Catalog()
         for member in 0..<9 {
             var own = Catalog()

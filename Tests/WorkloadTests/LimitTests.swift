@@ -68,7 +68,8 @@ struct LimitTests {
 
     @Test func aLeapBackDoesNotProlongALimit() throws {
         var term = LimitTerm(try limit(), monotonic: 0)
-        #expect(term.state(at: clocks(after: 0, cluster: Self.start + 600_000)) == .running(leftMilliseconds: 3_000_000))
+        let first = clocks(after: 0, cluster: Self.start + 600_000)
+        #expect(term.state(at: first) == .running(leftMilliseconds: 3_000_000))
         #expect(term.state(at: clocks(after: 2_999_000, cluster: Self.start)) == .running(leftMilliseconds: 1_000))
         #expect(term.state(at: clocks(after: 3_000_000, cluster: Self.start)) == .ended)
     }

@@ -5,7 +5,8 @@ const PROMPT_MILLISECONDS = 10;
 const PHASES = {
   client: "Slow client", event_loop: "Event loop", admission: "Full queue", memory: "Memory for large answers",
   key: "Other writes of the key", transaction: "Another transaction", stream: "Backlog of the stream",
-  limit: "An operator's limit", send_queue: "Send queue", network: "Network", replica: "Replica", no_answer: "No answer",
+  limit: "An operator's limit",
+  send_queue: "Send queue", network: "Network", replica: "Replica", no_answer: "No answer",
   commit_queue: "Commit queue", disk_sync: "Disk sync", read: "Read", processing: "Processing",
 };
 const PREPOSITIONS = {no_answer: "from", network: "to", send_queue: "to"};

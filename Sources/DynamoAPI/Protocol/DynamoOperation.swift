@@ -118,6 +118,8 @@ package protocol DynamoRequest: PatternSource, Sendable {
     var hasToken: Bool { get }
     /// Whether its pattern may have more than its operation and table. To keep it for that costs a copy.
     var hasForm: Bool { get }
+    /// False if its operation takes a bearer token, but not with these parameters.
+    var isOpenToBearers: Bool { get }
     func run(_ call: DynamoCall) throws(DynamoError)
 }
 
@@ -125,4 +127,5 @@ extension DynamoRequest {
     package var writesByStatement: Bool { false }
     package var hasToken: Bool { false }
     package var hasForm: Bool { true }
+    package var isOpenToBearers: Bool { true }
 }

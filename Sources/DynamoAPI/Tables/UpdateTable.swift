@@ -56,6 +56,11 @@ struct UpdateTable: DynamoRequest {
 
     var tables: [TableName] { [name] }
 
+    var isOpenToBearers: Bool {
+        provisioning.isEmpty && isProtected == nil && stream == nil && encryption == nil
+            && !changes.contains { if case .update = $0 { true } else { false } }
+    }
+
     func run(_ call: DynamoCall) throws(DynamoError) {
         guard !provisioning.isEmpty || isProtected != nil || !changes.isEmpty || stream != nil || encryption != nil
         else {

@@ -14,6 +14,7 @@ struct UpdateTimeToLive: DynamoRequest {
     }
 
     var tables: [TableName] { [name] }
+    var isOpenToBearers: Bool { !isEnabled }
 
     func run(_ call: DynamoCall) {
         call.latestTable(name) { table throws(DynamoError) in

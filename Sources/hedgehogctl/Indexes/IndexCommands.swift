@@ -34,7 +34,14 @@ struct CreateIndexCommand: CallingCommand {
         commandName: "create-index", abstract: "Create or redefine an index, and wait until it is built.")
 
     @OptionGroup var index: NamedIndex
-    @Argument(help: "One to four JSON pointers, such as /city /age.") var fields: [String]
+    @Argument(
+        help: """
+            One to four JSON pointers, such as /city /age. For a DynamoDB table, the partition key and perhaps the \
+            sort key of a global index, with their types, such as seller:S placed:N.
+            """)
+    var fields: [String]
+    @Option(help: "For a DynamoDB table: all, which is the default, keys, or attributes with commas between them.")
+    var projection: String?
     @Flag(help: "Return at once; list-indexes shows the progress.") var noWait: Bool = false
     @OptionGroup var server: ServerOptions
 
@@ -42,7 +49,7 @@ struct CreateIndexCommand: CallingCommand {
 
     func run() throws {
         try server.run { session in
-            var body = try session.answer(to: call()).body
+            var body = try create(session)
             var shown: Int?
             while !noWait, case let answer = try IndexAnswer(decodingJSON: body), answer.state == "building" {
                 if answer.percent != shown { Output.complain(answer.progress) }
@@ -52,6 +59,19 @@ struct CreateIndexCommand: CallingCommand {
             }
             try session.show(body) { try IndexAnswer(decodingJSON: body).text.utf8 }
         }
+    }
+
+    /// Returns the description of the index.
+    private func create(_ session: Session) throws -> [UInt8] {
+        if projection != nil, DynamoDefinition(try session.answer(to: .describe(index.place.table)).body) == nil {
+            throw ValidationError("--projection is only for DynamoDB tables")
+        }
+        var isOfDynamo: Bool = false
+        let body = try DynamoChange.answer(to: call(), for: index.place.table, session) { change in
+            isOfDynamo = true
+            return try change.createIndex(index.index, key: fields, projection: projection ?? "all")
+        }
+        return isOfDynamo ? try session.patientAnswer(to: Call(.get, index.path)).body : body
     }
 }
 
@@ -76,8 +96,7 @@ struct ListIndexesCommand: ShowingCommand {
     func call() -> Call { Call(.get, Call.tables + [place.table, "indexes"]) }
 }
 
-struct DeleteIndexCommand: ShowingCommand {
-    typealias Answer = Confirmation
+struct DeleteIndexCommand: CallingCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "delete-index", abstract: "Delete an index; the items stay.")
 
@@ -85,4 +104,13 @@ struct DeleteIndexCommand: ShowingCommand {
     @OptionGroup var server: ServerOptions
 
     func call() -> Call { Call(.delete, index.path) }
+
+    func run() throws {
+        try server.run { session in
+            let body = try DynamoChange.answer(to: call(), for: index.place.table, session) {
+                try $0.deleteIndex(index.index)
+            }
+            try session.showAdvice(body) { try Confirmation(decodingJSON: body).text }
+        }
+    }
 }

@@ -17,11 +17,13 @@ struct TableDefaults: ParsableArguments {
     }
 }
 
-struct UpdateTableCommand: ShowingCommand {
-    typealias Answer = Confirmation
+struct UpdateTableCommand: CallingCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "update-table", abstract: "Change the default TTL, consistency or changes feed of a table.",
-        discussion: "A new TTL applies to later writes. Stored items keep their expiry.")
+        discussion: """
+            A new TTL applies to later writes. Stored items keep their expiry. For a DynamoDB table, --ttl none \
+            disables its TTL, so that none of its items expires any more.
+            """)
 
     @OptionGroup var place: TablePlace
     @OptionGroup var defaults: TableDefaults
@@ -34,4 +36,18 @@ struct UpdateTableCommand: ShowingCommand {
     }
 
     func call() -> Call { Call(.patch, Call.tables + [place.table], body: JSONWriter.line(defaults.write)) }
+
+    func run() throws {
+        try server.run { session in
+            let body = try DynamoChange.answer(to: call(), for: place.table, session) { change in
+                guard let ttl = defaults.ttl, ttl.seconds ?? 0 == 0, defaults.consistency == nil, defaults.feed.isEmpty
+                else {
+                    throw ControlFailure.notCarriedOut(
+                        "the table belongs to the DynamoDB API; here you can only stop its TTL, with --ttl none")
+                }
+                return try change.stopTTL()
+            }
+            try session.showAdvice(body) { try Confirmation(decodingJSON: body).text }
+        }
+    }
 }

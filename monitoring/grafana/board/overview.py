@@ -362,12 +362,26 @@ def by_node(board):
         ),
     )
     board.add(
+        24,
+        7,
+        series(
+            "Examined and returned items",
+            "Items per second that the scans and queries of both APIs read and return, and the tombstones that they "
+            "pass. If far more are examined than returned, hedgehogctl patterns names the request and its index.",
+            "ops",
+            per("kind", rate("hedgehog_range_items_total", "{@}")),
+        ),
+    )
+
+
+def limits(board):
+    board.row("Limits on traffic", leads_to="node")
+    board.add(
         12,
         7,
         series(
             "Limited requests",
-            "Requests per second that a limit of hedgehogctl limit has delayed or refused. They count in no other "
-            "panel of this row.",
+            "Requests per second that a limit of hedgehogctl limit has delayed or refused.",
             "reqps",
             per("outcome", rate("hedgehog_limited_requests_total", "{@}")),
         ),
@@ -380,17 +394,6 @@ def by_node(board):
             "The limits that each node enforces. hedgehogctl limits lists them.",
             "short",
             per("node_id", "hedgehog_limits{@}"),
-        ),
-    )
-    board.add(
-        24,
-        7,
-        series(
-            "Examined and returned items",
-            "Items per second that the scans and queries of both APIs read and return, and the tombstones that they "
-            "pass. If far more are examined than returned, hedgehogctl patterns names the request and its index.",
-            "ops",
-            per("kind", rate("hedgehog_range_items_total", "{@}")),
         ),
     )
 
@@ -467,7 +470,8 @@ def client_errors(board):
 
 def make():
     board = Board("hedgehog-overview", "HedgehogDB overview", __doc__.strip(), variables(table_variable()))
-    sections = (health, alerts, operations, saturation, phases, objectives, reads_and_writes, by_node, client_errors)
+    sections = (health, alerts, operations, saturation, phases, objectives, reads_and_writes, by_node, client_errors,
+                limits)
     for section in sections:
         section(board)
     return board

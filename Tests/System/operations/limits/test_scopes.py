@@ -16,7 +16,7 @@ THROTTLED = "ThrottlingException"
 def side_by_side(attempts):
     """Each refusal takes almost a second."""
     with ThreadPoolExecutor(len(attempts)) as pool:
-        return dict(zip(attempts, pool.map(lambda each: each(), attempts.values())))
+        return dict(zip(attempts, pool.map(lambda each: each(), attempts.values()), strict=True))
 
 
 def test_a_stop_of_writes_refuses_each_native_write_and_no_read(cluster, table):
@@ -109,7 +109,8 @@ def test_doctor_and_history_show_a_limit(cluster, table):
     (["--table", "t", "--to", "0%"], "give a share"), (["--table", "t", "--to", "5%", "--stop"], "either"),
     (["--table", "t", "--stop", "--for", "8d"], "give a duration"), (["--host", "web-1", "--stop"], "IP address"),
     (["--operation", "scan", "--stop"], "allowed: "), (["--operation", "DescribeTable", "--stop"], "no limit applies"),
-    (["--table", "t.triggers", "--stop"], "no limit applies"), (["--client", "nobody", "--to", "10%"], "no request of")])
+    (["--table", "t.triggers", "--stop"], "no limit applies"),
+    (["--client", "nobody", "--to", "10%"], "no request of")])
 def test_a_slip_sets_no_limit(cluster, options, text):
     done = cluster.command("limit", *options)
     assert done.code != 0

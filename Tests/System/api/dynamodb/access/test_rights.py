@@ -87,6 +87,8 @@ def test_bearer_token_opens_the_operations_of_the_console_by_role_and_prefix(gua
         for needed, operation, body in life_of(table, table):
             is_allowed = ROLES.index(role) >= ROLES.index(needed) and table.startswith(prefix)
             wanted = ("ok" if is_allowed else DENIED) if operation in OF_CONSOLE else INCOMPLETE
+            if role == "admin" and operation in ("UpdateTable", "UpdateTimeToLive"):
+                wanted = DENIED  # these two change the protection and enable a TTL
             answer = Caller(node).attempt(operation, body, {"authorization": f"Bearer {token}"})
             assert result_of(answer) == wanted, (table, operation)
             if answer.status != 200:

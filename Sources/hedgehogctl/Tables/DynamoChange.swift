@@ -1,0 +1,119 @@
+internal import ArgumentParser
+internal import Attributes
+internal import Base
+internal import Control
+internal import Document
+internal import HTTPClient
+internal import Model
+
+/// The changes of a DynamoDB table that an admin's token may make. Each returns a sentence on what it has done.
+struct DynamoChange {
+    private let table: String
+    private let description: [UInt8]
+    private let definition: DynamoDefinition
+    private let session: Session
+
+    /// Sends a request of the native API, and returns its answer. If the table belongs to the DynamoDB API, `change`
+    /// takes its place, and the answer has its sentence.
+    static func answer(
+        to call: Call, for table: String, _ session: Session, orElse change: (DynamoChange) throws -> String
+    ) throws -> [UInt8] {
+        do {
+            return try session.answer(to: call).body
+        } catch ControlFailure.refused(let refusal) where refusal.code == "wrong_state" {
+            let description: [UInt8] = try session.answer(to: .describe(table)).body
+            guard let definition = DynamoDefinition(description) else { throw ControlFailure.refused(refusal) }
+            let message: String = try change(
+                DynamoChange(table: table, description: description, definition: definition, session: session))
+            return JSONWriter.line { $0.member("message", message) }
+        }
+    }
+
+    func stopTTL() throws -> String {
+        guard let attribute = JSONMembers(description[...])["ttl_attribute"].flatMap(jsonString) else {
+            return "the table \(table) has no TTL"
+        }
+        try send("UpdateTimeToLive") { json in
+            json.object("TimeToLiveSpecification") {
+                $0.member("AttributeName", attribute)
+                $0.member("Enabled", false)
+            }
+        }
+        return "the items of \(table) no longer expire by the attribute \(attribute)"
+    }
+
+    func deleteIndex(_ name: String) throws -> String {
+        try send("UpdateTable") { json in
+            json.indexUpdate("Delete") { $0.member("IndexName", name) }
+        }
+        return "the index \(name) is deleted"
+    }
+
+    /// `projection` is `all`, `keys`, or names with commas between them.
+    func createIndex(_ name: String, key fields: [String], projection: String) throws -> String {
+        guard (1...2).contains(fields.count) else {
+            throw ValidationError("give the partition key of the index, and perhaps its sort key, such as seller:S")
+        }
+        let key: [(name: String, type: String)] = try fields.map(attribute)
+        try send("UpdateTable") { json in
+            json.array("AttributeDefinitions", key) { json, attribute in
+                json.object {
+                    $0.member("AttributeName", attribute.name)
+                    $0.member("AttributeType", attribute.type)
+                }
+            }
+            json.indexUpdate("Create") { json in
+                json.member("IndexName", name)
+                json.array("KeySchema", Array(zip(key, ["HASH", "RANGE"]))) { json, part in
+                    json.object {
+                        $0.member("AttributeName", part.0.name)
+                        $0.member("KeyType", part.1)
+                    }
+                }
+                json.object("Projection") { Self.write(projection: projection, to: &$0) }
+            }
+        }
+        return "the index \(name) is created"
+    }
+
+    /// The type has no default. [Otherwise: it is wrong, and the index refuses every write of that attribute.]
+    private func attribute(_ field: String) throws -> (name: String, type: String) {
+        if [":S", ":N", ":B"].contains(where: field.hasSuffix) {
+            return (String(field.dropLast(2)), String(field.suffix(1)))
+        }
+        guard let known = definition.types[field] else {
+            throw ValidationError("give the type of \(printable(field)) after a colon: S, N or B, as in seller:S")
+        }
+        return (field, known)
+    }
+
+    private static func write(projection: String, to json: inout JSONWriter) {
+        let type: String = ["all": "ALL", "keys": "KEYS_ONLY"][projection] ?? "INCLUDE"
+        json.member("ProjectionType", type)
+        guard type == "INCLUDE" else { return }
+        json.array("NonKeyAttributes", projection.split(separator: ",").map(String.init)) { $0.text($1) }
+    }
+
+    private func send(_ operation: String, _ members: (inout JSONWriter) -> Void) throws {
+        let call = Call.dynamo(operation) { json in
+            json.member("TableName", table)
+            members(&json)
+        }
+        do {
+            _ = try session.answer(to: call)
+        } catch ControlFailure.refused(let refusal) where refusal.code == "IncompleteSignatureException" {
+            throw ControlFailure.notCarriedOut(
+                "a change of a DynamoDB table needs a token with the role admin, and nodes of version 0.6.0 or later")
+        }
+    }
+}
+
+extension JSONWriter {
+    fileprivate mutating func object(_ name: StaticString, _ members: (inout JSONWriter) -> Void) {
+        member(name) { $0.object(members) }
+    }
+
+    fileprivate mutating func indexUpdate(_ kind: StaticString, _ members: (inout JSONWriter) -> Void) {
+        member("GlobalSecondaryIndexUpdates") { $0.array { $0.object { $0.object(kind, members) } } }
+    }
+}
