@@ -12,6 +12,8 @@ package enum ErrorReason: String, CaseIterable, Sendable {
     /// The members disagree about which of them proposes the change.
     case proposerChanging = "proposer_changing"
     case unknownParameter = "unknown_parameter"
+    /// An operator's limit refuses all such requests, and does not only slow them down.
+    case stopped
 
     /// Reads the members `reason` and `error` of an error answer. Released nodes send only `error`. Returns nil for a
     /// reason that only a later version knows.
@@ -24,7 +26,7 @@ package enum ErrorReason: String, CaseIterable, Sendable {
     package var isTransient: Bool {
         switch self {
         case .notBootstrapped, .candidateUnknown, .memberNotVoting, .memberNotDead, .proposerChanging: true
-        case .unknownParameter: false
+        case .unknownParameter, .stopped: false
         }
     }
 }

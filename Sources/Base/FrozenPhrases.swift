@@ -34,6 +34,7 @@ package enum FrozenPhrases {
         case .memberNotDead: ["has answered it recently"]
         case .proposerChanging: ["the members are just changing"]
         case .unknownParameter: ["is not a parameter"]
+        case .stopped: ["stopped by a limit"]
         }
     }
 

@@ -282,7 +282,7 @@ extension Failure {
         case .idempotencyKeyReused: .idempotencyKeyReused
         case .editsNotSupported(let reason): Failure(.notImplemented, reason)
         case .resultsTooLarge(let maximum): .resultsTooLarge(maximum: maximum)
-        case .limited(let message): .limited(message)
+        case .limited(let message): .limited(message, isStop: true)
         case .tooManyScans: .busy("too many scans wait for their turn; try again shortly")
         case .scanTooLong(let items, let timeout):
             Failure(.overloaded, "the range was not read within \(timeout) ms, after \(items) items")

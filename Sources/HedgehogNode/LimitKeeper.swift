@@ -45,7 +45,8 @@ final class LimitKeeper {
         known = member.catalog.limitSlots.map { slot in known.first { $0.slot == slot } ?? entry(slot, monotonic) }
         var running: [ActiveLimit] = []
         for index in known.indices {
-            guard let limit = known[index].limit, let state = known[index].term?.state(at: clocks) else { continue }
+            guard let limit = known[index].limit, var state = known[index].term?.state(at: clocks) else { continue }
+            if isReplaced(known[index]) { state = .ended }
             if case .running(let left) = state {
                 limit.endMilliseconds = min(limit.endMilliseconds, now + left + 1_000)
                 running.append(limit)
@@ -57,6 +58,11 @@ final class LimitKeeper {
         for entry in known where entry.hasEnded && !claimed.contains(entry.slot.number) {
             publish(entry.slot.removal, in: entry.slot.number, as: entry.slot.id) { _ in }
         }
+    }
+
+    /// Members that were cut off from each other may each have set a limit with one scope.
+    private func isReplaced(_ entry: Entry) -> Bool {
+        known.contains { $0.limit?.limit.scope == entry.limit?.limit.scope && $0.slot.version > entry.slot.version }
     }
 
     private func entry(_ slot: LimitSlot, _ monotonic: UInt64) -> Entry {

@@ -73,11 +73,12 @@ package final class Pager {
         if !hasBegun || isWithinLimits() { awaitTurn() }
     }
 
-    /// If it returns false, the page is read later. That wait does not count towards the timeout.
+    /// If it returns false, the page is read later. An answer whose time ends meanwhile ends with a cursor, and so
+    /// comes before its client gives up.
     private func isWithinLimits() -> Bool {
         note(nil)
-        return caller.mayGoOn { [self, since = now] error in
-            deadline += now - since
+        return caller.mayGoOn { [self] error in
+            if timed == .eachPage { deadline = now + service.timeoutMilliseconds }
             if let error { fail(error) } else { awaitTurn() }
         }
     }

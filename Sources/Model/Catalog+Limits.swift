@@ -13,7 +13,7 @@ package struct LimitSlot: Equatable, Sendable {
 
     package let number: Int
     package let value: [UInt8]
-    let version: Version
+    package let version: Version
 
     /// Six hexadecimal digits, which are the same on all members.
     package var id: String {

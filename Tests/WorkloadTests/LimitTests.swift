@@ -34,6 +34,13 @@ struct LimitTests {
         #expect(try !limit(#"{"rate":0,"writes":true}"#).scope.matches(request(writes: false)))
     }
 
+    @Test func aStreamIsLimitedOnlyByTheNameOfItsOperation() throws {
+        let read = LimitedRequest(
+            token: nil, host: "", agent: "", tables: ["t"], operation: "GetRecords", writes: false)
+        #expect(try !limit().scope.matches(read))
+        #expect(try limit(#"{"operation":"GetRecords","rate":0}"#).scope.matches(read))
+    }
+
     @Test(arguments: [
         ("job", "the requests of job"), ("10.0.0.7", "the requests from 10.0.0.7"),
         ("at at [::1] (wrk)", "the requests of at at [::1] (wrk)"),
@@ -49,7 +56,8 @@ struct LimitTests {
         #"{"table":"","rate":1}"#, #"{"table":1,"rate":1}"#, #"{"table":"t","writes":"yes","rate":1}"#,
         #"{"table":"t","rate":1,"seconds":0}"#, #"{"table":"t","rate":1,"seconds":604801}"#,
         #"{"host":"localhost","rate":1}"#, #"{"agent":"Boto3/1.45.8 md","rate":1}"#, #"{"client":"a`b","rate":1}"#,
-        #"{"table":"t","rate":1,"usual_rate":0}"#,
+        #"{"table":"t","rate":1,"usual_rate":0}"#, #"{"host":"127.0.0.1:80","rate":1}"#,
+        #"{"host":"[::1]:80","rate":1}"#,
     ])
     func aLimitThatCannotBeMeantIsRefused(json: String) {
         #expect(throws: TrafficLimit.Invalid.self) { try limit(json) }

@@ -37,6 +37,9 @@ package struct ServerRefusal: Error, Equatable, CustomStringConvertible {
         ("/readyz", "`hedgehogctl ready`"),
     ]
 
+    /// Whether an operator's limit has refused the request only to slow its client down.
+    var isSlowedDown: Bool { code == "limited" && reason != .stopped }
+
     package init(status: Int, body: [UInt8]) {
         self.body = body
         let members = JSONMembers(body[...])
@@ -48,8 +51,7 @@ package struct ServerRefusal: Error, Equatable, CustomStringConvertible {
             description = printable("\(members["message"].flatMap(jsonString) ?? "") (\(exception))")
             return
         }
-        // Commands wait for an operator's limit as they do for an overloaded node.
-        self.status = status == 429 ? 503 : status
+        self.status = status
         guard let body = try? Body(decodingJSON: body) else {
             code = nil
             description = "status \(status) with a body that is not a HedgehogDB error; check for a proxy in between"

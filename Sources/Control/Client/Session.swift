@@ -90,6 +90,23 @@ package final class Session {
     /// `ControlFailure.refused`. The request goes to the node at `other` or, if `other` is nil, to one that the user
     /// named.
     package func answer(to call: Call, at other: ServerAddress? = nil) throws -> ClientResponse {
+        try withinLimits { try answerOnce(to: call, at: other) }
+    }
+
+    /// Repeats a request that an operator's rate has refused, which it does before the request has any effect.
+    private func withinLimits(_ request: () throws -> ClientResponse) throws -> ClientResponse {
+        for _ in 0..<ControlLimits.repetitions where !Interruption.hasCome {
+            do {
+                return try request()
+            } catch ControlFailure.refused(let refusal) where refusal.isSlowedDown {
+                report(warnings: ["an operator's limit slows this command down; `hedgehogctl limits` lists it"])
+                sleep(1)
+            }
+        }
+        return try request()
+    }
+
+    private func answerOnce(to call: Call, at other: ServerAddress?) throws -> ClientResponse {
         if call.isForOneNode, other == nil, addresses.count > 1 { throw ControlFailure.severalAddresses }
         if let other { return try check(send(call, to: other)) }
         if call.method == .get, call.secret == nil, addresses.count > 1 { return try check(firstAnswer(to: call)) }
@@ -151,7 +168,7 @@ package final class Session {
         var request = request(call, address)
         request.maximumResponseBytes = .max
         request.timeoutMilliseconds = ControlLimits.streamTimeoutMilliseconds
-        _ = try check(exchange(request, call, at: address, sink: sink))
+        _ = try withinLimits { try check(exchange(request, call, at: address, sink: sink)) }
     }
 
     /// Sends requests to several nodes at the same time and returns their answers in the same order. An answer with an

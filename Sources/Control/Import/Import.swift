@@ -177,7 +177,7 @@ package final class Import {
         case 400 where refusal.code != "invalid_body" && refusal.code != "invalid_key":
             throw ControlFailure.refused(refusal)
         case 200: return try results(batch, response.body)
-        case 429, 503: return .later(batch, .refused(refusal))
+        case 429 where refusal.isSlowedDown, 503: return .later(batch, .refused(refusal))
         case 400 where batch.count > 1, 413 where batch.count > 1:
             let middle = batch.count / 2
             return .next([Array(batch[..<middle]), Array(batch[middle...])])

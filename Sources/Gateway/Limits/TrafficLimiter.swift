@@ -173,8 +173,10 @@ package final class TrafficLimiter {
 
     private func verdict(on waiter: Waiter) -> Verdict {
         guard waiter.exchange.isOpen, waiter.deadline != nil || !isDraining else { return .goesOn }
-        // A client that has left may have repeated its write elsewhere, so that write must not be made later.
-        if waiter.deadline != nil, waiter.exchange.hasInputEnded, let limit = waiter.limits.first {
+        // A client that has left may have written newer items since, so its request must not go on later. The client
+        // of an import may close its side as soon as it has sent all lines.
+        let isRunningImport: Bool = waiter.deadline == nil && waiter.exchange.context.operation == .importItems
+        if waiter.exchange.hasInputEnded, !isRunningImport, let limit = waiter.limits.first {
             return .refused(by: limit)
         }
         guard let obstacle = obstacle(among: waiter.limits) else {
@@ -198,7 +200,7 @@ package final class TrafficLimiter {
         use.wasRefused = true
         limit.refused += 1
         count(.refused)
-        return .limited(limit.refusal)
+        return .limited(limit.refusal, isStop: limit.limit.rate == 0)
     }
 
     private func count(_ outcome: Outcome) {
@@ -215,8 +217,8 @@ extension Exchange {
 }
 
 extension Failure {
-    static func limited(_ message: String) -> Failure {
-        var failure = Failure(.limited, message)
+    static func limited(_ message: String, isStop: Bool) -> Failure {
+        var failure = Failure(.limited, message, reason: isStop ? .stopped : nil)
         failure.unavailable = Unavailable(notBegun: .overloaded)
         failure.retryAfterSeconds = Int.random(in: 1...Int(WorkAllowance.debtSeconds))
         return failure

@@ -171,7 +171,10 @@ final class API: RequestHandler {
                 failUnlessOutdated(exchange, route, error)
             }
         }
-        if isLimitedByHead(exchange, route) { node.limiter.admit(exchange, then: proceed) } else { proceed(nil) }
+        guard isLimitedByHead(exchange, route) else { return proceed(nil) }
+        // A request that is refused must show its table, too.
+        if case .named(let name) = exchange.context.route.tables { _ = try? lookup.tableOfAnyAPI(name, exchange) }
+        node.limiter.admit(exchange, then: proceed)
     }
 
     @inline(__always)

@@ -27,6 +27,9 @@ package struct LimitScope: Equatable, Sendable {
     /// Nodes keep only so much of a User-Agent.
     package static let agentBytes: Int = 15
     private static let textBytes: Int = 255
+    /// Only a limit that names one of these applies to it. [Otherwise: a stop of a table also stops its triggers, which
+    /// lose their records after a day.]
+    private static let streamReads: [String] = ["GetRecords", "GetShardIterator"]
 
     /// The parts that are texts, by their names in JSON and in queries.
     package static var texts: KeyValuePairs<String, WritableKeyPath<LimitScope, String?>> {
@@ -59,8 +62,11 @@ package struct LimitScope: Equatable, Sendable {
     }
 
     private static func isAddress(_ word: Substring) -> Bool {
-        let parts: [Substring] = word.split(separator: ".")
-        return word.contains(":") || parts.count == 4 && parts.allSatisfy { UInt8($0) != nil }
+        let address: Substring = word.hasPrefix("[") && word.hasSuffix("]") ? word.dropFirst().dropLast() : word
+        let isVersion6: Bool = address.count { $0 == ":" } >= 2
+        if isVersion6 { return address.allSatisfy { "0123456789abcdef:.".contains($0) } }
+        let parts: [Substring] = word.split(separator: ".", omittingEmptySubsequences: false)
+        return parts.count == 4 && parts.allSatisfy { UInt8($0).map(String.init) == String($0) }
     }
 
     /// The reason why no request can match, or all would; nil if the scope is valid.
@@ -74,7 +80,7 @@ package struct LimitScope: Equatable, Sendable {
                 return "the \(name) has 1 to \(limit) visible characters and no space, as `hedgehogctl top` shows it"
             }
         }
-        if let host, !Self.isAddress(host[...]) { return "the host is an IP address, and no name" }
+        if let host, !Self.isAddress(host[...]) { return "the host is an IP address as `top` shows it, without a port" }
         return nil
     }
 
@@ -84,7 +90,7 @@ package struct LimitScope: Equatable, Sendable {
         if let host, Self.withoutBrackets(host) != Self.withoutBrackets(request.host) { return false }
         if let agent, request.agent != agent, !request.agent.hasPrefix(agent + "/") { return false }
         if let table, !request.tables.contains(table) { return false }
-        return operation == nil || operation == request.operation
+        return operation.map { $0 == request.operation } ?? !Self.streamReads.contains(request.operation)
     }
 
     private static func withoutBrackets(_ host: String) -> Substring {

@@ -12,7 +12,7 @@ package struct TrafficLimit: Equatable, Sendable {
     package let scope: LimitScope
     /// Units of work per second; 0 refuses all requests.
     package let rate: Int
-    /// The rate before any limit, if `rate` was given as a share of it.
+    /// The rate before any limit; nil if no traffic matched.
     package let usualRate: Int?
     package let seconds: Int
     /// By cluster time.
@@ -77,7 +77,7 @@ package struct TrafficLimit: Equatable, Sendable {
     package var text: String {
         guard rate > 0 else { return scope.text + " are refused" }
         let units = "\(Double(rate).grouped) units of work per second on each node"
-        guard let usualRate else { return "\(scope.text) are held to \(units)" }
+        guard let usualRate, rate <= usualRate else { return "\(scope.text) are held to \(units)" }
         return "\(scope.text) are held to \((Double(rate) / Double(usualRate)).percent), which is \(units)"
     }
 }

@@ -85,33 +85,36 @@ struct LimitCommand: ParsableCommand {
         }
     }
 
-    /// Prints the traffic that matches. [Otherwise: a misspelled name limits nothing, silently.]
     private func rates(for scope: LimitScope, _ session: Session) throws -> (rate: Int, usual: Int?) {
-        guard case .share(let share)? = to else {
-            do {
-                session.advise(try present(scope, session).trafficText)
-            } catch ControlFailure.refused(let refusal) where refusal.code == "unauthenticated" {
-                // The cluster secret may still set the limit.
-                Output.complain("without a token, the traffic that matches cannot be shown")
+        let usual: Int? = try usualRate(of: scope, session)
+        switch to {
+        case nil: return (0, usual)
+        case .rate(let rate): return (rate, usual)
+        case .share(let share):
+            guard let usual else {
+                throw ControlFailure.notCarriedOut(
+                    "no limit was set, because a percentage needs traffic that matches; to set one in advance, give "
+                        + "--stop or units of work per second, such as --to 5000")
             }
-            return if case .rate(let rate)? = to { (rate, nil) } else { (0, nil) }
+            return (max(Int((Double(usual) * share).rounded()), 1), usual)
         }
-        let list: LimitList = try present(scope, session)
+    }
+
+    /// Prints the traffic that matches. [Otherwise: a misspelled name limits nothing, silently.]
+    private func usualRate(of scope: LimitScope, _ session: Session) throws -> Int? {
+        let list: LimitList
+        do {
+            list = LimitList(try session.answer(to: .limits(matching: scope)).body)
+        } catch ControlFailure.refused(let refusal) where refusal.code == "unauthenticated" {
+            // The cluster secret may still set the limit.
+            Output.complain("without a token, the traffic that matches cannot be shown")
+            return nil
+        }
+        for line in list.silent { Output.complain(line) }
         session.advise(list.trafficText)
         // The traffic under a limit is no measure for the one that replaces it.
         let usual: Int = max(list.busiestWork, list.usualRate(of: scope) ?? 0)
-        guard usual > 0 else {
-            throw ControlFailure.notCarriedOut(
-                "no limit was set, because a percentage needs traffic that matches; to set one in advance, give --stop "
-                    + "or units of work per second, such as --to 5000")
-        }
-        return (max(Int((Double(usual) * share).rounded()), 1), usual)
-    }
-
-    private func present(_ scope: LimitScope, _ session: Session) throws -> LimitList {
-        let list = LimitList(try session.answer(to: .limits(matching: scope)).body)
-        for line in list.silent { Output.complain(line) }
-        return list
+        return usual > 0 ? usual : nil
     }
 }
 

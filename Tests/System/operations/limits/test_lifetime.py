@@ -27,16 +27,22 @@ def test_a_limit_holds_on_a_member_that_was_down_after_restarts_and_on_a_new_mem
     assert listed(used)[identifier]["unconfirmed"] == []
 
 
-def test_a_lone_member_ends_a_limit_and_the_others_do_not_revive_it(fresh_cluster):
+def test_lone_members_change_limits_and_the_later_change_wins(fresh_cluster):
     database = fresh_cluster()
-    identifier = set_limit(database, "--writes", "--stop")
-    first, *others = database.nodes
-    for node in others:
-        node.kill()
-    assert "node-2 has not confirmed" in database.command("unlimit", identifier, node=first).out
-    for node in others:
-        node.start_and_wait()
-    wait_until(lambda: enforced(database) == [0, 0, 0], "no member has the limit")
+    ended = set_limit(database, "--writes", "--stop")
+    first, second, third = database.nodes
+    second.kill()
+    third.kill()
+    assert "node-2 has not confirmed" in database.command("unlimit", ended, node=first).out
+    set_limit(database, "--table", "t", "--stop", node=first)
+    first.kill()
+    for node in (second, third):
+        node.start()
+    for node in (second, third):
+        node.wait_until_ready()
+    later = set_limit(database, "--table", "t", "--to", "5000", node=second)
+    first.start_and_wait()
+    wait_until(lambda: all(list(listed(database, node)) == [later] for node in database.nodes), "one limit stays")
 
 
 def test_a_limit_ends_in_time_although_the_clocks_go_back_and_one_wrong_clock_ends_none(fresh_cluster):

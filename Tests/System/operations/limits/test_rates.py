@@ -1,11 +1,13 @@
 """A rate holds requests back, loses none, and counts as no fault of the cluster."""
 
+import contextlib
 import json
 from concurrent.futures import ThreadPoolExecutor
 
 from harness.checks import wait_until
 from harness.control import put_all
 from harness.dynamo import client
+from harness.http_client import request
 from harness.node_queries import count_of, metric
 from harness.tables import attempt, call
 from operations.limits.steps import limit, listed, set_limit
@@ -44,7 +46,8 @@ def test_a_limited_flood_is_no_fault_and_a_later_share_refers_to_the_first_traff
         assert metric(flooded.first, "hedgehog_http_responses_total", code="429") > 100
         findings = json.loads(flooded.command("doctor", "--json").out)["findings"]
         assert not {"overloaded", "requests_failing", "clients_refused"} & {each["code"] for each in findings}
-        set_limit(flooded, "--client", "127.0.0.1", "--table", "wrk", "--to", "50%")
+        for target in (["--stop"], ["--to", "50%"]):
+            set_limit(flooded, "--client", "127.0.0.1", "--table", "wrk", *target)
         (second,) = listed(flooded).values()
         assert second["usual_rate"] >= first["usual_rate"] > 0
         assert abs(2 * second["rate"] - second["usual_rate"]) <= 1
@@ -67,3 +70,23 @@ def test_an_export_that_waits_between_its_pages_is_whole(cluster, table):
         exported = call(cluster.first, "GET", f"{table}/export?consistency=strong").body.splitlines()
         assert listed(cluster)[identifier]["delayed"] == 1
     assert sum(b'"key"' in line for line in exported) == 3_000
+
+
+def test_a_command_waits_for_a_rate(cluster, table):
+    put_all(cluster.first, table, {f"k{number}": {} for number in range(1_500)})
+    wait_until(lambda: count_of(cluster.first, table) == (1_500, True), "all replicas have the items")
+    with limit(cluster, "--table", table, "--to", "5000"):
+        done = cluster.command("export", table)
+    assert (done.code, len(done.out.splitlines())) == (0, 1_500), done.err
+
+
+def test_a_deletion_that_waits_ends_when_its_client_leaves(cluster, table):
+    put_all(cluster.first, table, {f"k{number}": {} for number in range(3_000)})
+    wait_until(lambda: count_of(cluster.first, table) == (3_000, True), "all replicas have the items")
+    with limit(cluster, "--table", table, "--writes", "--to", "1000") as identifier:
+        with contextlib.closing(cluster.first.connect()) as connection:
+            target = f"/api/v1/tables/{table}/items?prefix=k&limit=3000"
+            connection.send(request("DELETE", target, token=connection.token))
+            wait_until(lambda: count_of(cluster.first, table)[0] < 3_000, "the deletion begins")
+        wait_until(lambda: listed(cluster)[identifier]["refused"] == 1, "the deletion ends", 30)
+    assert count_of(cluster.first, table)[0] > 0

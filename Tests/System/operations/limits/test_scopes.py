@@ -74,6 +74,9 @@ def test_a_refusal_names_the_limit_and_is_true_of_an_idempotency_key(cluster, ta
         plain = attempt(cluster.first, "PUT", f"{table}/items/a", {})
         keyed = attempt(cluster.first, "PUT", f"{table}/items/a", {}, ["Idempotency-Key: k"])
         shown = listed(cluster)[identifier]
+        assert "now matching: " in cluster.command("limit", "--table", table, "--dry-run").out
+        assert identifier in cluster.command("delete", table, "--prefix", "a", "--yes").err
+    assert plain.json()["reason"] == "stopped"
     assert refusal(plain) == refusal(keyed) == (429, "limited")
     assert (plain.json()["outcome"], keyed.json()["outcome"]) == ("not_applied", "unknown")
     assert f"limit {identifier} applies until {shown['until'][:4]}" in plain.json()["error"]
