@@ -197,8 +197,9 @@ package final class DynamoRoutes {
         try access.authorize(exchange, context)
         guard let request else { return }
         let tables = request.tables
-        call.details.table = tables.last
-        if request.hasForm { call.details.pattern = request }
+        let details: RequestDetails = context.details
+        details.table = tables.last
+        if request.hasForm { details.pattern = request }
         context.hasUncheckedToken = request.hasToken
         if let client = context.client, !tables.allSatisfy(call.mayUse) {
             try access.enforce(.tableForbidden(client), exchange)
@@ -211,8 +212,8 @@ package final class DynamoRoutes {
         }
         if let failure = host.obstacle() ?? items.keySchemaRefusal.map(Failure.init) { throw failure }
         call.mayWrite = call.head.operation?.role == .write || request.writesByStatement
-        call.details.mayWrite = call.mayWrite
-        context.limiter = limiter
+        details.mayWrite = call.mayWrite
+        if context.operation.item == nil { context.limiter = limiter }
         if call.mayWrite { try lateWrites.check(exchange, isRepeated: true) }
     }
 }

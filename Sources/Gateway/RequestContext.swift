@@ -37,8 +37,10 @@ package final class RequestContext {
     var shed: ShedReason?
     /// The worker threads that parse a large body and compress a large answer; nil if the event loop does it.
     package var workers: WorkQueue?
-    /// Nil for a native request on one item, which is admitted by its head and has only one step.
+    /// Nil for a request that is admitted before its handler, and has only one step.
     package var limiter: TrafficLimiter?
+    /// Whether the details have a `limitUse`. To ask them would cost every request a retain.
+    var hasMetLimit: Bool = false
     /// How many steps this request has begun, if it consists of many: the operations of a batch, or pages of items.
     private(set) var steps = 0
 

@@ -41,10 +41,9 @@ package final class RequestObserver {
         if let shed = context.shed { metrics.countShed(shed) }
         guard !context.operation.isBetweenNodes else { return }
         let now = EventLoop.monotonicNanoseconds()
-        let duration = context.ownNanoseconds(until: now)
-        // DynamoDB's API gives a limited transaction the status 500, which is no failure of the cluster.
-        let isLimited: Bool = context.givenDetails?.limitUse?.wasRefused ?? false
-        let status = isLimited ? Int(Status.tooManyRequests.code) : exchange.statusCode
+        var duration = now - context.arrivalNanoseconds
+        var status = exchange.statusCode
+        if context.hasMetLimit { settleLimits(of: exchange, at: now, &duration, &status) }
         let isTimed = !context.operation.lastsAsLongAsItsData
         let isSlow = isTimed && duration > slowNanoseconds
         if isTimed, !context.route.isProbe { explainer.account(context, until: now, isSlow: isSlow) }
@@ -89,10 +88,9 @@ package final class RequestObserver {
         let isThrottled = context.givenDetails?.isThrottled ?? false
         if isThrottled, exchange.statusCode == 400 { metrics.countThrottled(context.operation) }
         let bytes = exchange.outcome.requestBytes + exchange.outcome.responseBodyBytes
-        if let use = context.givenDetails?.limitUse { settle(use, of: exchange, bytes: bytes) }
         if exchange.isOfRunner, !isRefused, bytes < Self.pollBytes { return }
         traffic.note(exchange, context, bytes: bytes, chance: random.next(), at: now)
-        if context.givenDetails?.isLimited == true { return }
+        if context.hasMetLimit, context.details.isLimited { return }
         let isLate =
             isSlow && context.ownNanoseconds(until: now) / allowance(of: context, bytes: bytes) > slowNanoseconds
         var isCounted: Bool = true
@@ -108,7 +106,12 @@ package final class RequestObserver {
     }
 
     @inline(never)
-    private func settle(_ use: LimitUse, of exchange: Exchange, bytes: Int) {
+    private func settleLimits(of exchange: Exchange, at now: UInt64, _ duration: inout UInt64, _ status: inout Int) {
+        guard let use = exchange.context.details.limitUse else { return }
+        duration = exchange.context.ownNanoseconds(until: now)
+        // DynamoDB's API gives a limited transaction the status 500, which is no failure of the cluster.
+        if use.wasRefused { status = Int(Status.tooManyRequests.code) }
+        let bytes = exchange.outcome.requestBytes + exchange.outcome.responseBodyBytes
         let work: RequestWork = exchange.context.details.work
         limiter.settle(
             use, work: Double(work.earlierUnits) + work.load(ofFinished: exchange, bytes: bytes, wasted: nil).work)
@@ -143,7 +146,7 @@ package final class RequestObserver {
     private func fault(of exchange: Exchange) -> ExplainedRequest.Fault? {
         let context = exchange.context
         if context.route.isProbe, context.span == nil { return nil }
-        if context.givenDetails?.isLimited == true { return nil }
+        if context.hasMetLimit, context.details.isLimited { return nil }
         if let fault = context.givenDetails?.fault { return fault }
         if exchange.outcome.wasCut, context.operation != .changes {
             return ExplainedRequest.Fault(code: "cut", message: context.failure ?? AccessRecord.cutMessage)

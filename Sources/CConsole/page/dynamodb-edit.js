@@ -1,5 +1,7 @@
 // Calls of the DynamoDB API, and the writes of its items. A write returns its answer, which has the trace id.
 
+import {readItem} from "./change.js";
+import {itemText} from "./json.js";
 import {path, send} from "./server.js";
 
 export const keysOf = (entry) => entry.key_schema.map(({name}) => name);
@@ -29,9 +31,15 @@ async function write(operation, entry, body, conflict) {
 export const create = (entry, item) => write("PutItem", entry, {Item: item, Expected: unchanged({}, keysOf(entry))},
   "An item with this key exists already. Yours is not saved.");
 
-export const remove = (entry, seen) => write("DeleteItem", entry,
-  {Key: keyOf(entry, seen), Expected: unchanged(seen, Object.keys(seen))},
-  "Not deleted: somebody else has changed this item.");
+/** A condition cannot notice a new attribute, so the item is read again. `Expected` takes up to 1,024 names. */
+export async function remove(entry, seen) {
+  const conflict = "Not deleted: somebody else has changed this item.";
+  const Key = keyOf(entry, seen);
+  const {answer} = await readItem({table: entry.name, key: JSON.stringify(Key)});
+  const now = answer ? JSON.parse(itemText(answer.text)) : {};
+  if (Object.keys({...seen, ...now}).some((name) => differs(seen[name], now[name]))) throw new Error(conflict);
+  return write("DeleteItem", entry, {Key, Expected: unchanged(seen, Object.keys(seen).slice(0, 1_024))}, conflict);
+}
 
 /**
  * Writes only the attributes that the user has changed, so that changes of others by somebody else stay. Returns null

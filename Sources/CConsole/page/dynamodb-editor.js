@@ -2,7 +2,7 @@
 
 import {element, problem, show, submitByKeys} from "./element.js";
 import {indented, problemOf, withoutDirections} from "./json.js";
-import {isPlain, parsePlain, plainText, retyped} from "./plain.js";
+import {isPlain, parsePlain, plainText, retypedItem} from "./plain.js";
 
 const LEAST_ROWS = 10;
 const MOST_ROWS = 24;
@@ -58,7 +58,7 @@ export function dynamoEditor(item, action, save, cancel) {
   function parse(hasTypes) {
     const reason = problemOf(field.value);
     if (reason) throw new Error(reason);
-    return hasTypes ? parseTyped(field.value) : retyped(parsePlain(field.value), {M: shown}).M;
+    return hasTypes ? parseTyped(field.value) : retypedItem(parsePlain(field.value), {M: shown}).M;
   }
 
   function convert() {

@@ -40,12 +40,29 @@ export function indented(text) {
 /** Returns the same JSON without white space. */
 export const compact = (text) => text.match(TOKEN).join("");
 
+/** Of two members with one name, a parser would silently drop one. Requires: the text is valid JSON. */
+function repetitionIn(text) {
+  const objects = [];
+  let previous;
+  for (const [token] of text.matchAll(TOKEN)) {
+    if (token === "{") objects.push(new Set());
+    if (token === "}") objects.pop();
+    if (token === ":") {
+      const name = JSON.parse(previous);
+      if (objects.at(-1).has(name)) return `The name ${previous} occurs twice in one object.`;
+      objects.at(-1).add(name);
+    }
+    previous = token;
+  }
+  return null;
+}
+
 /** Returns why a text is no JSON object, or null if it is one. */
 export function problemOf(text) {
   try {
     const value = JSON.parse(text);
     const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-    return isObject ? null : "An item is a JSON object: { … }.";
+    return isObject ? repetitionIn(text) : "An item is a JSON object: { … }.";
   } catch (error) {
     return `This is not valid JSON: ${error.message}`;
   }

@@ -67,14 +67,20 @@ let stop = () => {};
 const clusterViews = [showCluster, showArchive, showTraces, showIncident, showSettings];
 let openView;
 
+/** A typed address can have a percent sign that begins no escape. */
+function decoded(name) {
+  try { return decodeURIComponent(name); } catch { return name; }
+}
+
 async function open() {
   stop();
+  document.querySelector("dialog")?.close(); // Its question was about the view that is left.
   const [address, query] = location.hash.replace(/^#\/?/, "").split("?");
   const [pattern, view] = views.find(([pattern]) => pattern.test(address)) ?? views[0];
   openView = view;
   signOut.hidden = !hasToken();
   if (isLimited() && clusterViews.includes(view)) return location.replace("#/tables");
-  const names = (pattern.exec(address) ?? []).slice(1).map((name) => name && decodeURIComponent(name));
+  const names = (pattern.exec(address) ?? []).slice(1).map((name) => name && decoded(name));
   for (const link of document.querySelectorAll("header nav a")) {
     const name = link.hash.slice(2);
     const isOpen = name === "" ? address === "" : address.split("/")[0] === name;

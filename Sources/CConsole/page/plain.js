@@ -1,8 +1,8 @@
 // Converts between plain JSON and typed values, such as {"N":"1.5"}. The console holds the items of both kinds of table
 // as typed values, because their numbers are text and keep all their digits.
 //
-// Plain JSON has no sets and no binaries. It shows them as arrays and as strings in base64, and `retyped` restores them
-// from the value as it was before the edit.
+// Plain JSON has no sets and no binaries. It shows them as arrays and as strings in base64, and `retypedItem` restores
+// them from the value as it was before the edit.
 
 import {attributeOf, membersOf, typeOf} from "./attributes.js";
 import {TOKEN} from "./json.js";
@@ -41,8 +41,29 @@ export function plainText(value) {
   return type === "N" ? content : JSON.stringify(content);
 }
 
-/** Gives the result of `parsePlain` the sets and binaries of `seen`. `name` is the place of the value, for errors. */
-export function retyped(value, seen, name = "") {
+/** Gives the result of `parsePlain` the sets and binaries of `seen`, and throws if one would lose its type. */
+export function retypedItem(value, seen) {
+  const result = retyped(value, seen);
+  const [before, after] = [seen, result].map((whole) => Map.groupBy(partsOf(whole), plainText));
+  const count = (parts, wanted) => (parts ?? []).filter((part) => isSetOrBinary(part) === wanted).length;
+  for (const [text, parts] of before) {
+    if (count(after.get(text), true) < count(parts, true) && count(after.get(text), false) > count(parts, false)) {
+      throw new Error("In plain JSON, a set or binary that has moved loses its type. Move it in DynamoDB JSON.");
+    }
+  }
+  return result;
+}
+
+const isSetOrBinary = (value) => typeOf(value) === "B" || typeOf(value) in SETS;
+
+/** Returns a value and all within it. */
+function partsOf(value) {
+  const members = isSetOrBinary(value) ? [] : membersOf(value) ?? [];
+  return [value, ...members.flatMap(([, member]) => partsOf(member))];
+}
+
+/** `name` is the place of the value, for errors. */
+function retyped(value, seen, name = "") {
   if (!seen) return value;
   const type = typeOf(seen);
   if (type === "B" && "S" in value) return {B: value.S};
@@ -60,6 +81,14 @@ export function retyped(value, seen, name = "") {
 function retypedMap(members, seen, place) {
   const removed = new Map(Object.entries(seen).filter(([name]) => !Object.hasOwn(members, name))
     .map(([, value]) => [plainText(value), value]));
+  const texts = new Set(Object.values(members).map(plainText));
+  const isLost = [...removed].some(([text, value]) => !isPlain(value) && !texts.has(text));
+  const mayHold = ([name, value]) => (Object.hasOwn(seen, name)
+    ? membersOf(value) && plainText(value) !== plainText(seen[name]) : !removed.has(plainText(value)));
+  if (isLost && Object.entries(members).some(mayHold)) {
+    throw new Error(`Plain JSON cannot tell whether a set or binary of ${place || "the item"} has moved. `
+      + "Make this change in DynamoDB JSON.");
+  }
   return Object.fromEntries(Object.entries(members).map(([name, value]) => {
     const before = attributeOf(seen, name) ?? removed.get(plainText(value));
     return [name, retyped(value, before, place ? `${place}.${name}` : name)];
@@ -93,6 +122,5 @@ function hasLookalikes(seen, seenTexts, texts) {
 
 /** Whether plain JSON has the whole type of a value. */
 export function isPlain(value) {
-  const type = typeOf(value);
-  return type !== "B" && !(type in SETS) && (membersOf(value) ?? []).every(([, member]) => isPlain(member));
+  return !isSetOrBinary(value) && (membersOf(value) ?? []).every(([, member]) => isPlain(member));
 }

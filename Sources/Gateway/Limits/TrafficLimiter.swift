@@ -100,7 +100,7 @@ package final class TrafficLimiter {
     /// Returns true if a running request may begin its next step at once. Otherwise it calls `resume` later, also if
     /// the client is gone.
     func mayGoOn(_ exchange: Exchange, orElse resume: @escaping (Failure?) -> Void) -> Bool {
-        if hasLimits || exchange.context.givenDetails?.limitUse != nil {
+        if hasLimits || exchange.context.hasMetLimit {
             let work = Double(exchange.context.details.work.unitsOfAllParts)
             exchange.limitUse.endStep(work: work, isLast: false, at: loop.nowMilliseconds)
         }
@@ -212,6 +212,7 @@ extension Exchange {
     fileprivate var limitUse: LimitUse {
         let use: LimitUse = context.details.limitUse ?? LimitUse()
         context.details.limitUse = use
+        context.hasMetLimit = true
         return use
     }
 }

@@ -38,6 +38,9 @@ EDITS = [
     (listed(mapped(s=STRINGS, x=1)), '[{"s": ["a"], "x": 2}]', listed(mapped(s=STRINGS, x=2))),
     (listed(mapped(s=STRINGS, x=1)), '[0, {"s": ["a"], "x": 2}]', "cannot tell which elements of v"),
     (listed(TEXT, BINARY), '["AP8="]', "cannot tell which elements of v"),
+    (mapped(old=mapped(b=BINARY, x=1)), '{"new": {"b": "AP8=", "x": 2}}', "whether a set or binary of v has moved"),
+    (mapped(m=mapped(s=STRINGS)), '{"m": {}, "s": ["a"]}', "a set or binary that has moved loses its type"),
+    (mapped(x=1), '{"x": 2, "x": 1}', 'The name "x" occurs twice'),
     (STRINGS, '["a", 1]', "v is a set of one or more strings"),
     (STRINGS, '["a"', "This is not valid JSON"),
 ]
@@ -57,6 +60,31 @@ def edit(test: TestRun, user: User, cluster: LocalDatabase) -> None:
         stored = cluster.get("odd", id=f"edit-{number}")["v"]
         test.checks.expect(stored == (before if is_refused else wanted), f"{before} edited to {text} is {stored}")
     switch_forms(test, user, cluster)
+    delete_only_what_is_shown(test, user, cluster)
+
+
+def delete_only_what_is_shown(test: TestRun, user: User, cluster: LocalDatabase) -> None:
+    def ask_to_delete(stored: dict) -> None:
+        open_editor(user, cluster, stored)
+        user.browser.click("Cancel")
+        user.browser.click("Delete")
+        user.browser.wait_for("document.querySelector('dialog')?.open", "the question")
+
+    def confirm() -> None:
+        user.browser.evaluate("document.querySelector('dialog .danger').click()")
+
+    ask_to_delete(item(id="left"))
+    user.browser.evaluate("location.hash = '#/tables/odd/items/types'")
+    user.browser.wait_for("!document.querySelector('dialog')?.open", "the question ends with its view")
+    ask_to_delete(item(id="grown"))
+    cluster.call("PutItem", "odd", Item=item(id="grown", paid="yes"))
+    confirm()
+    user.see("Not deleted")
+    ask_to_delete(item(id="wide", **{f"a{number}": 1 for number in range(1_100)}))
+    confirm()
+    user.see("Deleted.")
+    are_gone = [cluster.get("odd", id=key) is None for key in ("left", "grown", "wide")]
+    test.checks.expect(are_gone == [False, False, True], "only the item that is shown, and unchanged, is deleted")
 
 
 def open_editor(user: User, cluster: LocalDatabase, stored: dict) -> str:
