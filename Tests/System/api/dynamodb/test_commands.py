@@ -53,7 +53,7 @@ def test_bearer_token_has_only_its_rights(cluster, works):
         return result_of(cluster.first.ask("POST", "/", json.dumps(body).encode(), fields))
 
     query = where("title = :t", t="Engine") | {"IndexName": "by-title"}
-    assert result("UpdateTable", TableName=works, DeletionProtectionEnabled=False) == "IncompleteSignatureException"
+    assert result("UpdateTable", TableName=works, DeletionProtectionEnabled=False) == "AccessDeniedException"
     with cluster.acting_as(SHOP_TOKEN):
         assert result("Query", **query, TableName=works) == "ok"
         assert result("Query", **query, TableName="other") == "AccessDeniedException"

@@ -8,7 +8,7 @@ from harness.checks import wait_until
 from harness.control import put_all
 from harness.dynamo import client
 from harness.http_client import request
-from harness.node_queries import count_of, metric
+from harness.node_queries import ask_json, count_of, metric
 from harness.tables import attempt, call
 from operations.limits.steps import limit, listed, set_limit
 
@@ -81,12 +81,14 @@ def test_a_command_waits_for_a_rate(cluster, table):
 
 
 def test_a_deletion_that_waits_ends_when_its_client_leaves(cluster, table):
-    put_all(cluster.first, table, {f"k{number}": {} for number in range(3_000)})
-    wait_until(lambda: count_of(cluster.first, table) == (3_000, True), "all replicas have the items")
-    with limit(cluster, "--table", table, "--writes", "--to", "1000") as identifier:
+    def is_running():
+        return ask_json(cluster.first, f"/api/v1/debug/requests?kind=running&table={table}")["requests"] != []
+
+    put_all(cluster.first, table, {f"k{number}": {} for number in range(10_000)})
+    with limit(cluster, "--table", table, "--writes", "--to", "1000"):
         with contextlib.closing(cluster.first.connect()) as connection:
-            target = f"/api/v1/tables/{table}/items?prefix=k&limit=3000"
+            target = f"/api/v1/tables/{table}/items?prefix=k&limit=10000"
             connection.send(request("DELETE", target, token=connection.token))
-            wait_until(lambda: count_of(cluster.first, table)[0] < 3_000, "the deletion begins")
-        wait_until(lambda: listed(cluster)[identifier]["refused"] == 1, "the deletion ends", 30)
-    assert count_of(cluster.first, table)[0] > 0
+            wait_until(is_running, "the deletion waits")
+        wait_until(lambda: not is_running(), "the deletion ends")
+    assert count_of(cluster.first, table)[0] > 5_000
