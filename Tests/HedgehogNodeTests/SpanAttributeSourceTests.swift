@@ -58,7 +58,8 @@ import Testing
         #expect(Self.attributes(source) == [
             "http.request.method=GET", "url.scheme=http", "url.path=/api/v1/tables/t/items/k",
             "url.query=consistency=strong", "http.route=/api/v1/tables/{name}/items/{key}",
-            "hedgehog.operation=get_item", "db.collection.name=t",
+            "hedgehog.operation=get_item", "db.collection.name=t", "db.system.name=hedgehogdb",
+            "db.operation.name=get_item", "db.query.summary=get_item t", "db.response.status_code=200",
             "network.protocol.version=1.1", "user_agent.original=curl/8",
             "http.response.status_code=200", "hedgehog.request_id=demo-1", "hedgehog.node_id=node-1",
             "server.address=127.0.0.1", "server.port=8081", "client.address=::1", "network.peer.address=::1",
@@ -82,7 +83,8 @@ import Testing
             record, method: .other, minorVersion: 0, headBytes: headBytes, at: try Self.node())
         #expect(Self.attributes(source) == [
             "http.request.method=_OTHER", "http.request.method_original=BREW", "url.scheme=http", "url.path=/x",
-            "url.query=", "hedgehog.operation=get_item", "db.collection.name=t",
+            "url.query=", "hedgehog.operation=get_item", "db.collection.name=t", "db.system.name=hedgehogdb",
+            "db.operation.name=get_item", "db.query.summary=get_item t", "db.response.status_code=200",
             "network.protocol.version=1.0",
             "http.response.status_code=200", "hedgehog.request_id=demo-1", "hedgehog.node_id=node-1",
             "server.address=127.0.0.1", "server.port=8081",

@@ -141,7 +141,7 @@ import Testing
         try TestNode(in: directory).stop()
         try overwriteFormat(in: directory, with: StoreIdentity.supportedFormat + 1)
         let refusal = TestNode.refusal(in: directory)
-        #expect(refusal == "the data directory \(directory.path) has storage format 6, and this version reads only 5; "
+        #expect(refusal == "the data directory \(directory.path) has storage format 7, and this version reads only 6; "
             + "start it with the version of hedgehogdb that wrote it")
     }
 

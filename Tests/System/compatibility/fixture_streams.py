@@ -24,8 +24,8 @@ def check(node, last, has_origins):
     change = Consumer(lambda: caller, arn).read(1)[-1]["dynamodb"]
     require([change["OldImage"], change["NewImage"]] == [item(id="a", n=last - 1), item(id="a", n=last)],
             "the change in the outbox reaches its stream")
-    # The fixtures with origins have closed shards, whose successors skip numbers.
+    # The fixture with origins closes its shards, and a segment without a kept record takes a blank number.
     number = int(change["SequenceNumber"][1:]) // 4
-    require(number > last if has_origins else number == last + 1, f"the shard goes on with its numbers, at {number}")
+    require(number - last in ((1, 2) if has_origins else (1,)), f"the shard goes on with its numbers, at {number}")
     origin = call(node, "GET", f"{TABLE}/stream/changes?key=a").json()["changes"][0].get("origin", {})
     require(origin.get("client") == ("127.0.0.1" if has_origins else None), "it keeps its origin, if it had one")
