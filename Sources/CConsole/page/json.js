@@ -40,7 +40,7 @@ export function indented(text) {
 /** Returns the same JSON without white space. */
 export const compact = (text) => text.match(TOKEN).join("");
 
-/** Of two members with one name, a parser would silently drop one. Requires: the text is valid JSON. */
+/** A parser would silently drop one of two members with the same name. Requires: the text is valid JSON. */
 function repetitionIn(text) {
   const objects = [];
   let previous;
