@@ -773,7 +773,7 @@ groups:
         expr: max by (job, trigger) (hedgehog_trigger_loop_rounds) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The trigger {{ $labels.trigger }} runs in a loop"
+          summary: "The trigger {{ $labels.trigger }} gets the changes of a loop"
           description: Each invocation causes the next. hedgehogctl doctor names the key; give the runner a filter.
           findings: trigger_loop
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogtriggerloop"

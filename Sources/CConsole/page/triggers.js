@@ -87,7 +87,8 @@ function stateView(name, {state, status, lagSeconds}) {
     state.ended_by && element("p", {class: "notice bad"}, element("b", {}, "The runner has ended: "),
       element("bdi", {}, state.ended_by)),
     state.last_error && errorView(name, state),
-    status === "looping" && element("p", {class: "notice"}, element("b", {}, "This trigger runs in a loop. "),
+    status === "looping" && element("p", {class: "notice"},
+      element("b", {}, "This trigger gets the changes of a loop. "),
       `${count(state.loop_rounds)} invocations in a row have each caused the next`,
       state.loop_key && [", last on the item ", itemLink(name, state.loop_key)], "."),
   ];
