@@ -69,7 +69,7 @@ struct LimitList {
     }
 
     func text(in zone: LocalZone) -> String {
-        guard !limits.isEmpty else { return "no limit is set\n" }
+        guard !limits.isEmpty else { return "this node knows of no limit\n" }
         var grid = Grid([
             Grid.Column(title: "ID"), Grid.Column(title: "UNTIL"), Grid.Column(title: "DELAYED", alignment: .right),
             Grid.Column(title: "REFUSED", alignment: .right), Grid.Column(title: "SET BY"), Grid.Column(title: "LIMIT"),

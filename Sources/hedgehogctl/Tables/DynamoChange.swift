@@ -31,7 +31,8 @@ struct DynamoChange {
 
     func stopTTL() throws -> String {
         guard let attribute = JSONMembers(description[...])["ttl_attribute"].flatMap(jsonString) else {
-            return "the table \(table) has no TTL"
+            // A description is that of one node, which may have missed the change.
+            return "nothing was changed: this node knows of no TTL on \(table); if items still expire, ask another node"
         }
         try send("UpdateTimeToLive") { json in
             json.object("TimeToLiveSpecification") {

@@ -13,7 +13,7 @@ def test_update_table_stops_the_ttl_and_changes_nothing_else(cluster, name):
         assert "only stop its TTL" in cluster.command("update-table", name, *options).err
     assert "no longer expire by the attribute due" in cluster.command("update-table", name, "--ttl", "none").out
     assert cluster.call("DescribeTimeToLive", name)["TimeToLiveDescription"]["TimeToLiveStatus"] == "DISABLED"
-    assert "has no TTL" in cluster.command("update-table", name, "--ttl", "none").out
+    assert "nothing was changed" in cluster.command("update-table", name, "--ttl", "none").out
 
 
 def test_a_global_index_is_created_and_deleted(cluster, name):
