@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from harness.campaign_database import CampaignDatabase
 from harness.checks import PATIENCE, CheckFailed
-from harness.control import control
+from harness.control import Done, control
 from harness.node import Node
 
 Finding = dict[str, Any]
@@ -76,8 +76,16 @@ def poll_until(condition: Callable[[], Any], sentence: str, seconds: int = 60) -
 
 
 def output_of(cluster: Any, *words: object) -> str:
-    """Repeats a command that prints nothing, as one does that a starved node has not answered in time."""
-    return str(poll_until(lambda: cluster.command(*words).out, f"hedgehogctl {words[0]} gets an answer"))
+    """Repeats a command that fails and prints nothing, as one does that a starved node has not answered in time."""
+    def attempt() -> str:
+        done: Done = cluster.command(*words)
+        if done.code not in (0, 1) or (done.code == 0 and not done.out):
+            raise CheckFailed(f"hedgehogctl {words[0]} prints a result, or fails with a message: {done}")
+        if not done.out:
+            print(f"hedgehogctl {words[0]} is repeated after {done}")
+        return str(done.out)
+
+    return str(poll_until(attempt, f"hedgehogctl {words[0]} gets an answer"))
 
 
 def doctor_findings(cluster: Any) -> list[Finding]:
