@@ -19,29 +19,15 @@ import Testing
         _ commands: [CommitCommand], background: [(ClusterRow, [UInt8])] = [], waitsForDisk: Bool = false,
         _ body: ([CommitOutcome], Database) throws -> Void
     ) throws {
-        let scratch = try Scratch()
-        let engine = try Engine(directory: scratch.path + "/store", blockCacheBytes: 1 << 20, openFiles: 64)
-        defer { engine.close() }
-        let database = try #require(engine.commitThreadDatabase)
-        let options = StoreFixture.smallOptions
-        _ = try StoreIdentity.loadOrCreate(database, directory: "", nodeID: "n", partitions: options.partitions)
-        let loaded = try LoadedState(reading: database, directory: "", partitions: options.partitions)
-        let queue = Mailbox<CommitCommand>(capacity: .max)
-        for command in commands { #expect(queue.post(command, weight: command.weightBytes)) }
-        queue.close()
-        let outcomes = CommitOutcomeMailbox(wake: {})
-        let dependencies = Committer.Dependencies(
-            engine: engine, commands: queue, outcomes: outcomes, leaves: SharedLeaves(loaded),
-            gauges: SharedGauges(), uptime: CumulativeUptime(earlierMilliseconds: 0), options: options)
-        for (row, bytes) in background { dependencies.backgroundRows.set(row, bytes) }
-        let committer = Committer(dependencies, loaded: loaded)
-        #expect(committer.checkDisk() == .writable)
+        let store = try IdleCommitter(commands: commands, background: background)
+        defer { store.close() }
+        let committer = store.committer
         if waitsForDisk {
             committer.batch.versions = VersionTable(sets: 1)
             committer.batch.lookupTimes = lookupTimes(slow: LookupTimes.lookupsPerVerdict)
         }
         committer.run()
-        try body(outcomes.takeAll().filter { !$0.results.isEmpty }, database)
+        try body(store.outcomes.takeAll().filter { !$0.results.isEmpty }, store.database)
     }
 
     @Test("Items, hints, settlements, purges, promises and barriers share a batch; a table has its own")

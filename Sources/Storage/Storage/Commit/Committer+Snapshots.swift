@@ -49,8 +49,10 @@ extension Committer {
 
     func tendSnapshots(of database: Database, nowNanoseconds now: UInt64) {
         let snapshots = database.backupSnapshots
+        // A failed database writes nothing, so its snapshots take no further space, and end only if nobody reads them.
+        guard health.fault == nil else { return snapshots.endUnaffordable(freeBytes: .max, nowNanoseconds: now) }
         if snapshots.count > 0 { snapshots.endUnaffordable(freeBytes: freeBytes, nowNanoseconds: now) }
-        if health.fault == nil { unlinkDroppedFiles(in: database, isLate: true) }
+        unlinkDroppedFiles(in: database, isLate: true)
     }
 
     /// Waits until no snapshot is left. [Otherwise: the rows of a deleted table silently vanish from a backup.]

@@ -15,8 +15,8 @@ extension Committer {
         tickedAtNanoseconds = now
         health.checkDisk(nowNanoseconds: now) { engine.isInPlace }
         var outcome = CommitOutcome()
+        if let database = engine.commitThreadDatabase { tendSnapshots(of: database, nowNanoseconds: now) }
         if health.fault == nil, let database = engine.commitThreadDatabase {
-            tendSnapshots(of: database, nowNanoseconds: now)
             // These are taken first, so that the damage which the same scrub has found in other families is examined.
             let repaired: [DamagedPlace] = engine.damage.placesToReplace
             examineDamage(in: database)
