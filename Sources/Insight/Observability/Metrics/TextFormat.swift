@@ -94,17 +94,20 @@ struct FamilyText: Sendable {
         var header = Array("# HELP \(family.name) ".utf8)
         TextFormat.appendEscaped(family.help, quotes: false, to: &header)
         header.append(contentsOf: "\n# TYPE \(family.name) \(family.kind.word)\n".utf8)
-        self.header = header
-        openMetricsHeader = OpenMetricsFormat.header(family)
+        // A node keeps these for every metric. A copy has none of the spare capacity of an array that has grown.
+        self.header = header.map(\.self)
+        openMetricsHeader = OpenMetricsFormat.header(family).map(\.self)
         let hasLabels = !family.labels.isEmpty
         func start(_ suffix: String, braced: Bool) -> [UInt8] {
             Array((family.name + suffix + (braced ? "{" : "")).utf8)
         }
+        let isHistogram: Bool = !family.bounds.isEmpty
         line = start("", braced: hasLabels)
-        bucket = start("_bucket", braced: true)
-        sum = start("_sum", braced: hasLabels)
-        count = start("_count", braced: hasLabels)
-        created = Array((OpenMetricsFormat.familyName(family) + "_created" + (hasLabels ? "{" : "")).utf8)
+        bucket = isHistogram ? start("_bucket", braced: true) : []
+        sum = isHistogram ? start("_sum", braced: hasLabels) : []
+        count = isHistogram ? start("_count", braced: hasLabels) : []
+        let creation: String = OpenMetricsFormat.familyName(family) + "_created" + (hasLabels ? "{" : "")
+        created = family.kind == .gauge ? [] : Array(creation.utf8)
         lineEnd = Array((hasLabels ? "} " : " ").utf8)
         let bounds = family.bounds.map { TextFormat.bound($0, unit: family.unit) }
         let allBounds = bounds.isEmpty ? [] : bounds + [Array("+Inf".utf8)]
