@@ -60,6 +60,8 @@ final class InvariantChecker {
     var replicas: (ItemKey) -> [SimulatedDisk] = { _ in [] }
     var disk: (NodeID) -> SimulatedDisk? = { _ in nil }
     private(set) var lostDisks = 0
+    /// The disks that nodes had before they left the cluster and were started anew.
+    var formerDisks: [NodeID: [SimulatedDisk]] = [:]
     private(set) var failure: String?
     var onConditionalWrite: (StoredItem) -> Void = { _ in }
     private(set) var repairs = RepairCounts()
@@ -312,12 +314,16 @@ extension InvariantChecker {
     func delivered(_ hint: Hint, by node: NodeID) {
         repairs.hintsDelivered += 1
         let record = records.sorted { $0.key < $1.key }.map(\.value).first { hint.target.rawValue < $0.members.count }
-        guard let record, let target = disk(record.members[hint.target].nodeID), lostDisks == 0,
+        guard let id = record?.members[hint.target].nodeID, let target = disk(id), lostDisks == 0,
             scenario.faults.damageIntervalMilliseconds == nil,
             let table = target.tables.values.first(where: { $0.id == hint.write.table })
         else { return }
         let subject = Subject(table: table, key: hint.write.key)
-        if target.holds(hint.write.item.version, of: subject, partitions: scenario.partitions) { return }
+        // The sender's disk may store the settlement only after the target has left, and has been started anew.
+        let disks: [SimulatedDisk] = [target] + formerDisks[id, default: []]
+        if disks.contains(where: { $0.holds(hint.write.item.version, of: subject, partitions: scenario.partitions) }) {
+            return
+        }
         fail("\(node) settled a hint of \(subject.name) as delivered, but the target does not hold its version")
     }
 

@@ -214,6 +214,7 @@ final class SimulatedNode {
     func startAnew(among nodes: [SimulatedNode]) {
         kill()
         settings.seeds = settings.seeds.map { seed in nodes.first { Self.address($0.index) == seed }?.address ?? seed }
+        checker.formerDisks[id, default: []].append(disk)
         disk = SimulatedDisk(storeID: StoreID(using: &world.random))
         diskCopy = nil
         start()
