@@ -43,6 +43,10 @@ struct DelayQueue<Element> {
         while let first = waiting.first, isDone(first.element) { waiting.removeFirst() }
     }
 
+    mutating func dropAll(where isDone: (Element) -> Bool) {
+        waiting.removeAll { isDone($0.element) }
+    }
+
     mutating func takeDue(nowMilliseconds: UInt64) -> [Element] {
         var due: [Element] = []
         while let first = waiting.first, first.due <= nowMilliseconds {

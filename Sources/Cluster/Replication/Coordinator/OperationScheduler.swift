@@ -131,7 +131,9 @@ package final class OperationScheduler {
             operation.endReaderWait()
         }
         for operation in graces.takeDue(nowMilliseconds: now) { operation.endGrace() }
-        running.dropFirst(while: \.isFinished)
+        // [Otherwise: the operations that have finished behind a slow one keep their items in memory until it ends.]
+        running.dropAll(where: \.isFinished)
+        readerWaits.dropAll(where: \.isFinished)
         for operation in running.takeDue(nowMilliseconds: now) where !operation.isFinished {
             operation.expire(afterMilliseconds: running.delayMilliseconds)
         }
