@@ -9,8 +9,8 @@ from harness.node import NodeFailure
 KEYS_PER_BATCH = 50
 
 
-def ask_json(node, target):
-    response = node.ask("GET", target)
+def ask_json(node, target, fields=()):
+    response = node.ask("GET", target, fields=fields)
     if response.status != 200:
         raise NodeFailure(f"{node.node_id}: GET {target} answered {response.status} {response.body[:300]!r}")
     return response.json()
@@ -101,8 +101,8 @@ def table_counts(node, table):
 
 def count_of(node, table):
     """Returns the number of items of the table and whether it is exact, which means that all replicas agree. Tests
-    wait for that during repairs, so the request needs no quorum."""
-    answer = ask_json(node, f"/api/v1/tables/{table}/count?consistency=eventual")
+    wait for that during repairs, so the request needs no quorum. A parameter would make the count a scan."""
+    answer = ask_json(node, f"/api/v1/tables/{table}/count", ["X-Consistency: eventual"])
     return answer["count"], answer["exact"]
 
 
