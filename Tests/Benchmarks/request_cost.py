@@ -140,7 +140,7 @@ KINDS = {
     1: [Kind("GET", native("GET")), Kind("PUT", native("PUT")), Kind("UpdateItem", update_item, 3, TYPED_TABLE),
         Kind("GetItem", get_item, 3, TYPED_TABLE), Kind("transaction", transfer, 7, TYPED_TABLE),
         Kind("Query", query, 31, ORDERS, profiles=2), Kind("PutItem", put_item, 12, ORDERS, profiles=2)],
-    PAIR: [Kind("lone GetItem", get_order, 12, ORDERS)],
+    PAIR: [Kind("lone GetItem", get_order, 12, ORDERS, profiles=8)],
     3: [Kind("strong PUT", native("PUT", "?consistency=strong"))],
 }
 
