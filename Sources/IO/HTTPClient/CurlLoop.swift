@@ -169,10 +169,10 @@ extension CurlLoop {
         }
     }
 
-    func open(_ address: UnsafeMutablePointer<curl_sockaddr>?, account: String?) -> curl_socket_t {
+    func open(_ address: UnsafeMutablePointer<curl_sockaddr>?, isLasting: Bool, account: String?) -> curl_socket_t {
         guard let address else { preconditionFailure("curl opened a socket without an address") }
         let socket = hedgehog_curl_open_socket(address)
-        if socket >= 0 { sockets.didOpen(socket, account: account) }
+        if socket >= 0 { sockets.didOpen(socket, isLasting: isLasting, account: account) }
         return socket
     }
 

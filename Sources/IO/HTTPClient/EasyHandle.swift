@@ -10,6 +10,8 @@ final class EasyHandle {
     private let curl: CurlLoop
     /// The account of the latest request.
     private var account: String?
+    /// A handle that only opens a connection is never reused.
+    private var isConnectionOnly: Bool = false
     /// The socket that curl has last opened for this handle. It may be closed, and its number taken by another.
     private var lastSocket: curl_socket_t?
 
@@ -51,6 +53,7 @@ final class EasyHandle {
     /// Makes this handle only open a connection to the server of `request`, for `send` and `receive`.
     func configureConnectionOnly(_ request: ClientRequest) {
         configureDestination(request)
+        isConnectionOnly = true
         set(CURLOPT_CONNECT_ONLY, 1)
         // curl reads at most this much at once, also into the buffer of a caller.
         set(CURLOPT_BUFFERSIZE, HTTPClientLimits.readBytes)
@@ -82,7 +85,7 @@ final class EasyHandle {
     }
 
     private func open(_ address: UnsafeMutablePointer<curl_sockaddr>?) -> curl_socket_t {
-        let socket = curl.open(address, account: account)
+        let socket = curl.open(address, isLasting: isConnectionOnly, account: account)
         lastSocket = socket
         return socket
     }

@@ -13,6 +13,8 @@ struct SocketTable {
     private struct Socket {
         /// Whether curl opened this socket for a connection, and not for a use of its own, such as waking itself.
         let isConnection: Bool
+        /// Whether curl only opens this connection, for a `LastingConnection`.
+        var isLasting: Bool = false
         var account: String?
         var poller: SocketPoller?
         /// The events, readable or writable, for which the event loop watches the socket.
@@ -36,11 +38,11 @@ struct SocketTable {
 
     mutating func readSegments() -> [String: SegmentCounts] { segments.readAll() }
 
-    mutating func didOpen(_ descriptor: Int32, account: String?) {
+    mutating func didOpen(_ descriptor: Int32, isLasting: Bool, account: String?) {
         // Curl may have closed an older socket with the same descriptor number without notice. The event loop's watcher
         // of that socket is closed here, because it would never report an event of the new socket.
         willClose(descriptor)
-        sockets[descriptor] = Socket(isConnection: true, account: account)
+        sockets[descriptor] = Socket(isConnection: true, isLasting: isLasting, account: account)
     }
 
     /// Forgets the curl socket with this descriptor, and makes the event loop stop watching it. Must be called before
@@ -132,6 +134,9 @@ struct SocketTable {
             if case .failure = event { sockets[descriptor]?.interest = [] }
             return .notifyCurl
         }
+        // Such a socket is not idle, but is lent at the end of this iteration. [Otherwise: a timer of curl completes a
+        // handshake of TLS, and its ticket, or the event of bytes that curl has read by now, ends the new connection.]
+        if socket.isLasting { return .ignore }
         socket.poller?.close()
         sockets[descriptor]?.poller = nil
         sockets[descriptor]?.interest = []

@@ -1,3 +1,4 @@
+import Foundation
 import HTTP
 import HTTPClient
 import HTTPServer
@@ -47,6 +48,28 @@ import Testing
         run.runLoop { run.tls.counters.handshakes == 1 || run.client.openConnectionCount == 0 }
         #expect(try run.send([2], over: pool).get().body == [2])
         #expect(run.tls.counters.handshakes == 1)
+    }
+
+    // After a stall, curl serves all handshakes whose timers are due, before the loop has reported their sockets.
+    @Test("A stall of the loop in any step of several handshakes breaks no connection", arguments: 1...6)
+    func stallInHandshakes(iteration: Int) throws {
+        let run = try TLSRun()
+        let pool = run.pool(to: "node-1")
+        let timer = Reactor.Timer(loop: run.loop)
+        var iterations = 0
+        run.loop.addIterationHook { _ in
+            iterations += 1
+            if iterations == iteration { timer.start(afterMilliseconds: 0) { usleep(300_000) } }
+        }
+        var post = ConnectionPool.Post(path: "/", body: [1])
+        post.connectTimeoutMilliseconds = 60_000
+        post.timeoutMilliseconds = 60_000
+        var answers: [Result<[UInt8], ClientError>] = []
+        for _ in 0..<3 { pool.send(post) { answers.append($0.map(\.body)) } }
+        run.runLoop { answers.count == 3 }
+        timer.close()
+        #expect(answers == [.success([1]), .success([1]), .success([1])])
+        #expect(run.acceptedConnections == 3)
     }
 
     @Test("A client with a certificate of the trusted authority proves the names in it, one without proves none")
