@@ -23,6 +23,8 @@ extension OfferScript {
         rollBack(confirmedBy: a)
         holdOffers()
         let sentAt = run.world.now
+        // B must answer C from its old store, or C refuses the new one for longer than the offer is valid.
+        release { $0.isHeartbeat && $0.from == c.index && $0.to == b.index }
         network.holds = \.isComparison
         release(where: \.isHeartbeat)
         waitForRecovery()
