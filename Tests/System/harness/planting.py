@@ -6,6 +6,9 @@ from pathlib import Path
 
 from harness.bundle_content import reveals, unpacked
 from harness.certificates import write_secret
+from harness.checks import CheckFailed
+
+ATTEMPTS = 100
 
 
 def planted():
@@ -19,12 +22,13 @@ def new_key(path, former=None):
 
 
 def contents(folder):
-    """Returns the files below a folder by their paths in it, without those that vanish meanwhile."""
-    found = {}
-    for path in Path(folder).rglob("*"):
-        with contextlib.suppress(FileNotFoundError, IsADirectoryError):
-            found[str(path.relative_to(folder))] = path.read_bytes()
-    return found
+    """Returns the files below a folder by their paths in it. Starts over if one vanishes meanwhile, because a flush or
+    a compaction has then moved its values to a file that was not listed."""
+    for _ in range(ATTEMPTS):
+        with contextlib.suppress(FileNotFoundError):
+            paths = [path for path in Path(folder).rglob("*") if not path.is_dir()]
+            return {str(path.relative_to(folder)): path.read_bytes() for path in paths}
+    raise CheckFailed(f"files of {folder} vanished during each of {ATTEMPTS} readings")
 
 
 def files_with(folder, *texts):

@@ -26,7 +26,7 @@ def plant(cluster):
         build_index(cluster.nodes, table, "by-text", ["/text"])
     for fate, text in texts.items():
         call(node, "PUT", f"{'gone' if fate == 'dropped' else 'notes'}/items/{fate}", {"text": text})
-    assert all(files_with(node.store, text) for text in texts.values())
+    wait_until(lambda: all(files_with(node.store, text) for text in texts.values()), "the first replica has the items")
     node.terminate()
     node.start_and_wait()
     cluster.settle()
