@@ -5,7 +5,9 @@ WRITERS; then the same happens while the third node is slow (it runs a tenth of 
 One table shows, for each run of SECONDS_EACH:
 acknowledged writes per second, the 503 by outcome, the hints that were stored, and the 99th percentile of latency. The
 test fails if, while all nodes are healthy,
-  - a write has the outcome unknown, or a hint is stored.
+  - a write has the outcome unknown, or
+  - a load stores hints, and does so again in most of PAIRS repetitions. One run does not decide: on shared cores, a
+    healthy node sometimes runs at half the speed of its peers for seconds, and then rightly gets hints.
 Its goals as a benchmark are, in all three cases, a goodput of FLOOR percent of the highest with fewer or as many
 writers; and with a slow or frozen node, FLOOR percent of the highest without.
 
@@ -42,6 +44,7 @@ class Load(NamedTuple):
 class Run(NamedTuple):
     load: Load
     goodput: float
+    hints: int
 
     def share_of(self, base):
         return self.goodput / base.goodput if base.goodput else 0.0
@@ -82,6 +85,8 @@ class Overload:
         problems = []
         for writers in map(int, self.values.writers.split(",")):
             latest = self._run(load._replace(writers=writers))
+            if load.third == "healthy" and latest.hints:
+                self._expect_no_more_hints(latest.load)
             if best is None or latest.goodput > best.goodput:
                 best = latest
             ratio = self._ratio(latest, best)
@@ -91,6 +96,10 @@ class Overload:
                f"{self.values.floor} %", not problems)
         self.checks.expect(best.goodput > 0, f"{load.size} {load.consistency}, node-3 {load.third}: writes succeed")
         return best
+
+    def _expect_no_more_hints(self, load):
+        hints = [self._run(load).hints for _ in range(PAIRS)]
+        self.checks.expect(statistics.median(hints) == 0, f"healthy nodes seldom store hints under {load}: {hints}")
 
     def _ratio(self, run, base):
         """Returns the goodput of `run` as a share of that of `base`. Measures both again if it is below the floor."""
@@ -105,9 +114,9 @@ class Overload:
         print("  " + COLUMNS.format(*load, f"{tally.goodput:.0f}", outcomes["not_applied"], outcomes["unknown"], hints,
                                     f"{tally.p99_milliseconds:.0f}"), flush=True)
         others = {name: tally.examples[name] for name in outcomes if name not in ("ok", "not_applied")}
-        if load.third == "healthy" and (others or hints):
-            self.checks.expect(False, f"healthy nodes store {hints} hints and give the answers {others} under {load}")
-        return Run(load, tally.goodput)
+        if load.third == "healthy" and others:
+            self.checks.expect(False, f"healthy nodes give the answers {others} under {load}")
+        return Run(load, tally.goodput, hints)
 
     def _measure(self, load):
         """Returns the tally of one run and the number of hints that all nodes stored meanwhile."""
